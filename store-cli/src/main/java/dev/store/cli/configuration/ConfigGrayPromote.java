@@ -1,13 +1,14 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,11 +49,24 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
         String late = millis > 0 ? rolloutStatus.await(deadline, true) : "";
         if (!late.isEmpty()) {
-            throw new StoreException(ErrorCode.DEADLINE_EXCEEDED, "nothing was promoted; " + late);
+            throw new LocalFailure(
+                    ErrorCode.DEADLINE_EXCEEDED.name(),
+                    "nothing was promoted; " + late,
+                    "See `store config receipts " + entry
+                            + "`. Correct the version, wait longer, or abort the release.",
+                    ExitCode.UNAVAILABLE);
+        }
+        long tested = rolloutStatus.awaited().getGrayVersion();
+        if (tested != 0
+                && rolloutStatus.awaited().getReceiptsList().stream()
+                        .noneMatch(receipt -> receipt.getRunningVersion() == tested)) {
+            context.err()
+                    .println(
+                            "store: warning: no subscriber runs version " + tested + ", so --wait has checked nothing");
         }
         ConfigGrayResponse response = protection.send(
                 context,
-                keep -> client.unary(ConfigMethods.promoteGray(), endRequest(entry, keep)),
+                keep -> client.unary(ConfigMethods.promoteGray(), request(tested, keep)),
                 ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
         late = millis > 0 ? rolloutStatus.await(deadline, false) : "";
@@ -61,5 +75,13 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         }
         context.err().println("store: the version was promoted; " + late);
         return ExitCode.NO;
+    }
+
+    /** Requires the version that was waited for, because another user may have replaced it since. */
+    private ConfigEndGrayRequest request(long tested, boolean keepProtection) {
+        ConfigEndGrayRequest request = endRequest(entry, keepProtection);
+        return tested == 0 || request.hasExpectedVersion()
+                ? request
+                : request.toBuilder().setExpectedVersion(tested).build();
     }
 }

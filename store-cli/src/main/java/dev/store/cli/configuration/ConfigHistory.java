@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
@@ -10,8 +11,11 @@ import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
 import dev.store.cli.command.ReadFlags;
 import dev.store.cli.print.Columns;
+import dev.store.cli.print.Json;
+import dev.store.cli.print.Origin;
 import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,6 +69,7 @@ public final class ConfigHistory extends CallCommand {
     public static Columns<ConfigEntry> columns(long newest) {
         return new Columns<ConfigEntry>()
                 .field(ConfigText::fields)
+                .field(ConfigHistory::steps)
                 .cell("VERSION", version -> version.getVersion() + (version.getVersion() == newest ? " *" : ""))
                 .cell("WHEN", version -> Text.time(version.getPublishedAtMs()))
                 .cell("WHO", ConfigText::authorAndPrincipal)
@@ -72,7 +77,44 @@ public final class ConfigHistory extends CallCommand {
                 .cell("HOW", ConfigText::cause)
                 .cell("SIZE", version -> Text.bytes(version.getSizeBytes()))
                 .rightAligned()
-                .cell("WHY", ConfigEntry::getComment)
+                .cell("WHY", ConfigHistory::reasons)
                 .flexible();
+    }
+
+    private static String reasons(ConfigEntry version) {
+        StringBuilder text = new StringBuilder(version.getComment());
+        for (ConfigCanaryStep step : version.getCanaryStepsList()) {
+            text.append(text.isEmpty() ? "" : "; ")
+                    .append(action(step).replace('_', ' '))
+                    .append(" by ")
+                    .append(
+                            step.getAuthor().isEmpty()
+                                    ? principal(step)
+                                    : step.getAuthor() + " (" + principal(step) + ")")
+                    .append(step.getComment().isEmpty() ? "" : ": " + step.getComment());
+        }
+        return text.toString();
+    }
+
+    private static void steps(Json json, ConfigEntry version) {
+        json.array("canary_steps");
+        for (ConfigCanaryStep step : version.getCanaryStepsList()) {
+            json.object()
+                    .field("action", action(step))
+                    .field("principal", principal(step))
+                    .field("author", step.getAuthor())
+                    .field("comment", step.getComment())
+                    .field("at_ms", step.getAtMs())
+                    .endObject();
+        }
+        json.endArray();
+    }
+
+    private static String action(ConfigCanaryStep step) {
+        return step.getAction().name().replace("ACTION_", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static String principal(ConfigCanaryStep step) {
+        return Origin.of(step.getPrincipal(), "", "").principal();
     }
 }

@@ -7,6 +7,7 @@ import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.print.Text;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +21,7 @@ final class RolloutStatus {
     private final BlockingClient client;
     private final String namespace;
     private final String entry;
+    private ConfigReceiptsResponse awaited = ConfigReceiptsResponse.getDefaultInstance();
 
     RolloutStatus(BlockingClient client, String namespace, String entry) {
         this.client = client;
@@ -64,6 +66,7 @@ final class RolloutStatus {
         long silentUntil = deadline - Math.max(left / 2, left - UNRESPONSIVE_GRACE_MILLIS * 1_000_000);
         while (true) {
             ConfigReceiptsResponse response = fetch();
+            awaited = response;
             List<String> behind = behind(response, canaryOnly);
             long fetch = System.nanoTime();
             if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || fetch - silentUntil >= 0)) {
@@ -71,10 +74,26 @@ final class RolloutStatus {
             }
             if (fetch - deadline >= 0) {
                 return "behind: " + behind + ", unresponsive members: " + response.getSilentMembersList()
-                        + " (expected: all subscribers run their target version before the timeout)";
+                        + " (expected: all subscribers run their target version before the timeout)"
+                        + rejection(response, behind);
             }
             pause();
         }
+    }
+
+    /** The status with which {@link #await} last returned. */
+    ConfigReceiptsResponse awaited() {
+        return awaited;
+    }
+
+    private static String rejection(ConfigReceiptsResponse response, List<String> behind) {
+        return response.getReceiptsList().stream()
+                .filter(receipt -> !receipt.getFailure().isEmpty()
+                        && behind.contains(receipt.getInstance().getId()))
+                .findFirst()
+                .map(receipt -> Text.escapeControls(
+                        "; " + receipt.getInstance().getId() + " reported: " + receipt.getFailure()))
+                .orElse("");
     }
 
     private static void pause() {

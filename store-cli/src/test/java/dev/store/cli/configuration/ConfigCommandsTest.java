@@ -311,7 +311,7 @@ class ConfigCommandsTest {
                         .addSilentMembers("n3")
                         .build()),
                 unary(ConfigGrpc.getPromoteGrayMethod(), request -> {
-                    promoted.set(true);
+                    promoted.set(request.getExpectedVersion() == 3);
                     return ConfigGrayResponse.newBuilder()
                             .setVersion(3)
                             .setNewestVersion(3)
@@ -366,6 +366,25 @@ class ConfigCommandsTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);
             assertThat(run.err()).containsOnlyOnce("no role").doesNotContain("interrupted");
+        }
+    }
+
+    @Test
+    void aRejectedCanaryIsNotPromotedAndItsErrorIsShown() throws IOException {
+        ConfigReceipt rejected = ConfigReceipt.newBuilder()
+                .setMeantVersion(3)
+                .setRunningVersion(2)
+                .setFailure("fee: not a number")
+                .build();
+        try (ScriptedMember member = ScriptedMember.start(
+                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
+                        .setGrayVersion(3)
+                        .addReceipts(rejected)
+                        .build()))) {
+            CommandRun run =
+                    CommandRun.against(member.endpoint()).run("config", "gray", "promote", "g/a", "--wait", "1ms");
+            assertThat(run.err()).contains("nothing was promoted", "fee: not a number", "config receipts");
+            assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
     }
 }

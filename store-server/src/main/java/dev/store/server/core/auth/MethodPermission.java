@@ -127,6 +127,18 @@ public record MethodPermission<Q>(
                 permissions.require(RequiredPermission.read(kind, caller.namespace(), names.apply(request))));
     }
 
+    /** Like {@link #read}, but a request can ask the service to leave out the names that the caller may not read. */
+    public static <Q> MethodPermission<Q> readOrFilter(
+            AccessKind kind, Predicate<? super Q> filters, Function<? super Q, NameRange> names) {
+        return reads((permissions, caller, request) -> {
+            if (filters.test(request)) {
+                permissions.requireSome(kind, caller.namespace());
+            } else {
+                permissions.require(RequiredPermission.read(kind, caller.namespace(), names.apply(request)));
+            }
+        });
+    }
+
     /** The rule of a method that writes a range of names. */
     public static <Q> MethodPermission<Q> write(AccessKind kind, Function<? super Q, NameRange> names) {
         return writeEach(kind, request -> List.of(names.apply(request)));

@@ -80,7 +80,8 @@ public final class ConfigModule implements ServerModule {
                         serverContext.authorizer(),
                         new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PROXY_POLICIES)),
                 new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
-                serverContext.authorizer());
+                serverContext.authorizer(),
+                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS));
         serverContext.statusReporter().reportDataProblems(new StoredContentCheck(context, rules)::problems);
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
                 serverContext.replica(),

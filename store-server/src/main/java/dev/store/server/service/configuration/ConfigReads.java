@@ -18,6 +18,7 @@ import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
@@ -231,7 +232,14 @@ final class ConfigReads {
         ContentSearch search = new ContentSearch(request, System::nanoTime);
         return bulk.read(request.getRead(), view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-            return search.run(stored, namespace).toBuilder()
+            PermissionSet permissions = context.authorizer().permissions(caller);
+            return search
+                    .run(
+                            stored,
+                            namespace,
+                            name -> !request.getReadableOnly()
+                                    || permissions.allows(ConfigPermissions.readPermission(name)))
+                    .toBuilder()
                     .setHeader(context.headers().at(stored.revision()))
                     .build();
         });

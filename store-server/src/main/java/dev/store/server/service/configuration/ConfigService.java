@@ -72,7 +72,7 @@ final class ConfigService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
+        return subscriberMethods()
                 .unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
                 .unary(
                         ConfigGrpc.getRollbackMethod(),
@@ -83,10 +83,7 @@ final class ConfigService implements BindableService {
                 .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
                 .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.BROWSE, new EntryBrowser(context)::browse)
                 .unary(ConfigGrpc.getValidateMethod(), ConfigPermissions.VALIDATE, new DraftValidation(context)::run)
-                .unary(
-                        ConfigGrpc.getSearchMethod(),
-                        ConfigPermissions.readGroup(request -> request.getGroup()),
-                        reads::search)
+                .unary(ConfigGrpc.getSearchMethod(), ConfigPermissions.SEARCH, reads::search)
                 .unary(
                         ConfigGrpc.getHistoryMethod(),
                         ConfigPermissions.read(request -> request.getKey()),
@@ -121,15 +118,23 @@ final class ConfigService implements BindableService {
                         ConfigGrpc.getListGraysMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
                         this::listGrays)
+                .bound();
+    }
+
+    private ServiceMethods subscriberMethods() {
+        return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(
                         ConfigGrpc.getReceiptsMethod(),
                         ConfigPermissions.read(request -> request.getKey()),
                         (caller, request) -> receipts.all(caller, request, context.headers()))
+                .unary(
+                        ConfigGrpc.getAcknowledgeMethod(),
+                        ConfigPermissions.read(request -> request.getAck().getKey()),
+                        (caller, request) -> receipts.acknowledge(caller, request, context.headers()))
                 .open(
                         ServiceMethods.encoded(ConfigGrpc.getSubscribeMethod()),
                         ConfigPermissions.SUBSCRIBE,
-                        this::subscribe)
-                .bound();
+                        this::subscribe);
     }
 
     private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {

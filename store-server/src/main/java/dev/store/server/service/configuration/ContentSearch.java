@@ -66,16 +66,20 @@ final class ContentSearch {
         }
     }
 
-    ConfigSearchResponse run(ConfigKeyspaceReader stored, String namespace) {
+    ConfigSearchResponse run(ConfigKeyspaceReader stored, String namespace, Predicate<EntryName> readable) {
         EntryName after = request.hasAfter() ? ConfigRequests.entry(namespace, request.getAfter()) : null;
         if (after != null && !request.getGroup().isEmpty() && !after.group().equals(request.getGroup())) {
             // Permissions were checked for the searched group only.
             throw ConfigRequests.invalid("after", after.toString(), "an entry of group " + request.getGroup());
         }
         Progress progress = new Progress(stored);
-        boolean room = after == null || request.getAfterLine() == 0 || progress.resume(after);
+        boolean room = after == null || request.getAfterLine() == 0 || !readable.test(after) || progress.resume(after);
         if (room) {
-            stored.entries(namespace, request.getGroup(), after, progress::scan);
+            stored.entries(
+                    namespace,
+                    request.getGroup(),
+                    after,
+                    (name, record) -> !readable.test(name) || progress.scan(name, record));
         }
         return progress.response.build();
     }

@@ -2,6 +2,7 @@ package dev.store.server.service.events;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ChangeEvent;
+import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
@@ -23,7 +24,10 @@ final class ConfigEvents {
             return null;
         }
         ConfigVersionRecord version = ConfigVersionRecord.parseFrom(change.value());
-        // Only a promotion rewrites a version.
+        if (version.getCanaryStepsCount() > 0) {
+            return step(change, version.getCanarySteps(version.getCanaryStepsCount() - 1));
+        }
+        // Older members rewrite a version without a step, and only for a promotion.
         return entry(change)
                 .setAction(change.isCreate() ? action(version.getCause()) : EventAction.EVENT_ACTION_CANARY_PROMOTED)
                 .setConfig(ChangeEvent.ConfigDetails.newBuilder()
@@ -31,6 +35,23 @@ final class ConfigEvents {
                         .setFromVersion(version.getFromVersion())
                         .setAuthor(version.getAuthor())
                         .setComment(version.getComment()));
+    }
+
+    /** Returns null if the event of the release's own record says everything. */
+    private static ChangeEvent.@Nullable Builder step(StoredChange change, ConfigCanaryStep step) {
+        boolean promoted = step.getAction() == ConfigCanaryStep.Action.ACTION_PROMOTED;
+        boolean explainedAbort = step.getAction() == ConfigCanaryStep.Action.ACTION_ABORTED
+                && !(step.getAuthor().isEmpty() && step.getComment().isEmpty());
+        if (!promoted && !explainedAbort) {
+            return null;
+        }
+        return entry(change)
+                .setAction(
+                        promoted ? EventAction.EVENT_ACTION_CANARY_PROMOTED : EventAction.EVENT_ACTION_CANARY_ABORTED)
+                .setConfig(ChangeEvent.ConfigDetails.newBuilder()
+                        .setVersion(RecordKey.number(change.key()))
+                        .setAuthor(step.getAuthor())
+                        .setComment(step.getComment()));
     }
 
     private static EventAction action(ConfigCause cause) {

@@ -62,6 +62,9 @@ final class SideEffectFilter {
     private static boolean isCause(ChangeEvent event) {
         return switch (event.getAction()) {
             case EVENT_ACTION_CANARY_STARTED, EVENT_ACTION_CANARY_PROMOTED -> true;
+            case EVENT_ACTION_CANARY_ABORTED ->
+                !event.getConfig().getAuthor().isEmpty()
+                        || !event.getConfig().getComment().isEmpty();
             case EVENT_ACTION_DELETED -> event.hasInstance();
             default -> false;
         };
@@ -70,6 +73,6 @@ final class SideEffectFilter {
     private static boolean mayBeSideEffect(ChangeEvent event) {
         return event.getKind() == EventKind.EVENT_KIND_HEALTH
                 || event.getAction() == EventAction.EVENT_ACTION_CANARY_UPDATED
-                || event.getAction() == EventAction.EVENT_ACTION_CANARY_ABORTED;
+                || (event.getAction() == EventAction.EVENT_ACTION_CANARY_ABORTED && !isCause(event));
     }
 }

@@ -161,4 +161,16 @@ class ConfigEditingTest extends OneConfigNode {
                         .build())
                 .getProblemsList();
     }
+
+    @Test
+    void aRepeatedPropertyIsPublishedWithAWarning() {
+        String content = "fee=1\nf\\u0065e: 2";
+        assertThat(validate(entry("a"), ConfigType.CONFIG_TYPE_PROPERTIES, content))
+                .extracting(ConfigProblem::getWarning)
+                .containsExactly(true);
+        assertThat(ConfigCalls.publish(
+                                node(), ConfigCalls.typed(entry("a"), ConfigType.CONFIG_TYPE_PROPERTIES, content))
+                        .getWarnings(0))
+                .contains("\"fee\" is repeated");
+    }
 }

@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.ConfigAck;
+import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigEndGrayRequest;
@@ -366,6 +368,28 @@ class ConfigSubscribeTest {
             assertThat(subscriber.messages())
                     .filteredOn(ConfigSubscribeResponse::getInStep)
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void anyMemberTakesTheAcknowledgementOfAStreamThatCannotSendIt() {
+        publish(cluster.node(0), text("g/a", "1"));
+        var request = ConfigAcknowledgeRequest.newBuilder()
+                .setAck(ConfigAck.newBuilder().setKey(key("g/a")).setVersion(1));
+        try (WireSubscriber subscriber = new WireSubscriber(
+                cluster.node(0), WireSubscriber.to("g/a").setInstance(ConfigCalls.instance("py-1")))) {
+            subscriber.awaitChanges(1);
+            var other = ConfigCalls.config(cluster.node(1));
+            ConfigCalls.refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    () -> other.acknowledge(request.setInstanceId("py-2").build()));
+            other.acknowledge(request.setInstanceId("py-1").build());
+            assertThat(other.receipts(ConfigReceiptsRequest.newBuilder()
+                                    .setKey(key("g/a"))
+                                    .build())
+                            .getReceipts(0)
+                            .getRunningVersion())
+                    .isEqualTo(1);
         }
     }
 }

@@ -3,13 +3,22 @@ package dev.store.server.service.configuration.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigType;
+import dev.store.server.service.configuration.request.ConfigRequests;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Parses Java properties into a flat JSON object of strings. */
-final class PropertiesContent {
+public final class PropertiesContent {
     private PropertiesContent() {}
 
     static JsonNode parse(String text) throws ContentParser.Malformed {
@@ -28,6 +37,34 @@ final class PropertiesContent {
             object.put(name, properties.getProperty(name));
         }
         return object;
+    }
+
+    /** Describes the first repeated key of valid content. Java accepts it, so it is no error, but one of the values is lost. */
+    public static Optional<String> repeatedKey(ConfigType type, ByteString content) {
+        if (type != ConfigType.CONFIG_TYPE_PROPERTIES) {
+            return Optional.empty();
+        }
+        Set<Object> seen = new HashSet<>();
+        List<String> repeated = new ArrayList<>();
+        Properties keys = new Properties() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public synchronized @Nullable Object put(Object key, Object value) {
+                if (repeated.isEmpty() && !seen.add(key)) {
+                    repeated.add(key.toString());
+                }
+                return null;
+            }
+        };
+        try {
+            keys.load(new StringReader(content.toStringUtf8()));
+        } catch (IOException e) {
+            throw new IllegalStateException("reading from a string failed", e);
+        }
+        return repeated.stream()
+                .findFirst()
+                .map(key -> "the key \"" + ConfigRequests.sanitize(key) + "\" is repeated; only its last value counts");
     }
 
     /** Locates the only possible syntax error in this format: {@code \\u} without four hexadecimal digits. */

@@ -2,6 +2,8 @@ package dev.store.server.service.configuration.publish;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigCanaryStep;
+import dev.store.api.v1.ConfigCanaryStep.Action;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
@@ -62,6 +64,19 @@ public final class CanaryChanges {
             this.endsCanary = endsCanary;
         }
 
+        /** Records a step in its version, so that it is kept as long as the version. */
+        void putStep(RecordCommand command, ConfigEntry version, Action action, String author, String comment) {
+            command.put(
+                    name.versionKey(version.getVersion()),
+                    EntryVersion.rewrittenRecord(
+                            version,
+                            ConfigCanaryStep.newBuilder()
+                                    .setAction(action)
+                                    .setAuthor(author)
+                                    .setComment(comment)
+                                    .build()));
+        }
+
         @Override
         public ConfigGrayResponse response(CommandResult result) {
             ConfigRecord before = ConfigRecord.getDefaultInstance();
@@ -87,52 +102,66 @@ public final class CanaryChanges {
     /** Starts a canary release, or changes the content or the rule of the active one. */
     public OptimisticTxnRunner.Change<ConfigGrayResponse> start(
             Caller caller, EntryName name, ConfigStartGrayRequest request) {
-        return new Change(caller, name, false, request.getKeepProtection()) {
-            @Override
-            public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
-                return context.validator().awaitFeatureLevel(Stream.of(name)).thenCompose(known -> {
-                    EntryState state = context.view().entry(name);
-                    return !request.hasDraft()
-                                    && state != null
-                                    && state.canary() != null
-                                    && context.validator().hasRule(name)
-                            ? content(state).thenCompose(kept -> planInPool(revision, state, kept))
-                            : planInPool(revision, state, null);
-                });
-            }
+        return new Start(caller, name, request);
+    }
 
-            /** @param kept the canary version, if only the rule changes and the content must be checked again */
-            private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
-                    long revision, @Nullable EntryState state, @Nullable ConfigEntry kept) {
-                return context.pool().submit(() -> {
-                    RecordCommand command = RecordCommand.by(caller);
-                    PublishValidator.requireUnchanged(command, name, state);
-                    command.whenModifiedAt(
-                            name.key(RecordKind.CONFIG_GRAY), state == null ? 0 : state.canaryModRevision());
-                    requireCanaryVersion(name, state, request);
-                    ConfigGrayRule rule = rule(name, state, request);
-                    long number = request.hasDraft()
-                            ? putVersion(command, revision, name, state, request, this)
-                            : keepVersion(command, name, state);
-                    if (kept != null) {
-                        context.validator().authorize(caller, START, Map.of(name, kept), command, revision);
+    /** The start of a canary release, or a change of the active one. */
+    private final class Start extends Change {
+        private final ConfigStartGrayRequest request;
+
+        Start(Caller caller, EntryName name, ConfigStartGrayRequest request) {
+            super(caller, name, false, request.getKeepProtection());
+            this.request = request;
+        }
+
+        @Override
+        public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
+            return context.validator()
+                    .awaitFeatureLevel(Stream.of(name))
+                    .thenCompose(known -> request.hasDraft()
+                            ? CompletableFuture.completedFuture(false)
+                            : context.canarySteps().isReached())
+                    .thenCompose(withStep -> {
+                        EntryState state = context.view().entry(name);
+                        return !request.hasDraft() && state != null && state.canary() != null
+                                ? content(state).thenCompose(kept -> planInPool(revision, state, kept, withStep))
+                                : planInPool(revision, state, null, false);
+                    });
+        }
+
+        /** @param kept the canary version, if only the rule changes */
+        private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
+                long revision, @Nullable EntryState state, @Nullable ConfigEntry kept, boolean withStep) {
+            return context.pool().submit(() -> {
+                RecordCommand command = RecordCommand.by(caller);
+                PublishValidator.requireUnchanged(command, name, state);
+                command.whenModifiedAt(name.key(RecordKind.CONFIG_GRAY), state == null ? 0 : state.canaryModRevision());
+                requireCanaryVersion(name, state, request);
+                ConfigGrayRule rule = rule(name, state, request);
+                long number = request.hasDraft()
+                        ? putVersion(command, revision, name, state, request, this)
+                        : keepVersion(command, name, state);
+                if (kept != null) {
+                    context.validator().authorize(caller, START, Map.of(name, kept), command, revision);
+                    if (withStep) {
+                        putStep(command, kept, Action.ACTION_RULE_CHANGED, request.getAuthor(), request.getComment());
                     }
-                    if (state != null && state.canaryRecord() != null) {
-                        checkRuleChange(this, state.canaryRecord().getRule(), rule, request.hasDraft());
-                    }
-                    command.put(
-                            name.key(RecordKind.CONFIG_GRAY),
-                            ConfigGrayRecord.newBuilder()
-                                    .setVersion(number)
-                                    .setRule(rule)
-                                    .setAuthor(request.getAuthor())
-                                    .setComment(request.getComment())
-                                    .build());
-                    command.thenRead(name.key(RecordKind.CONFIG));
-                    return OptimisticTxnRunner.Plan.of(command);
-                });
-            }
-        };
+                }
+                if (state != null && state.canaryRecord() != null) {
+                    checkRuleChange(this, state.canaryRecord().getRule(), rule, request.hasDraft());
+                }
+                command.put(
+                        name.key(RecordKind.CONFIG_GRAY),
+                        ConfigGrayRecord.newBuilder()
+                                .setVersion(number)
+                                .setRule(rule)
+                                .setAuthor(request.getAuthor())
+                                .setComment(request.getComment())
+                                .build());
+                command.thenRead(name.key(RecordKind.CONFIG));
+                return OptimisticTxnRunner.Plan.of(command);
+            });
+        }
     }
 
     /** A new rule can move clients in both directions between the stable version and the canary version. */
@@ -257,10 +286,12 @@ public final class CanaryChanges {
                                     .setDeleted(false)
                                     .clearGrayVersion()
                                     .build());
-                    command.put(
-                            name.versionKey(version.getVersion()),
-                            EntryVersion.rewrittenRecord(
-                                    version.toBuilder().setGray(false).build()));
+                    putStep(
+                            command,
+                            version.toBuilder().setGray(false).build(),
+                            Action.ACTION_PROMOTED,
+                            request.getAuthor(),
+                            request.getComment());
                     command.delete(name.key(RecordKind.CONFIG_GRAY));
                     command.thenRead(name.key(RecordKind.CONFIG));
                     return OptimisticTxnRunner.Plan.of(command);
@@ -275,19 +306,22 @@ public final class CanaryChanges {
         return new Change(caller, name, true, request.getKeepProtection()) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
-                return context.validator().hasRule(name)
-                        ? context.pool().submit(this::planNow)
-                        : CompletableFuture.completedFuture(planNow());
+                EntryState state = activeCanary(name, request);
+                return context.canarySteps().isReached().thenCompose(withStep -> content(state)
+                        .thenCompose(version -> context.pool().submit(() -> planNow(state, version, withStep))));
             }
 
-            private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow() {
-                EntryState state = activeCanary(name, request);
+            private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow(
+                    EntryState state, ConfigEntry version, boolean withStep) {
                 protection.plan(context.validator().lostProtection(name, ReleaseStep.NARROW_CANARY, null));
                 RecordCommand command = RecordCommand.by(caller);
                 PublishValidator.requireUnchanged(command, name, state);
                 command.putReturningPrevious(
                         name.key(RecordKind.CONFIG),
                         state.record().toBuilder().clearGrayVersion().build());
+                if (withStep) {
+                    putStep(command, version, Action.ACTION_ABORTED, request.getAuthor(), request.getComment());
+                }
                 command.delete(name.key(RecordKind.CONFIG_GRAY));
                 command.thenRead(name.key(RecordKind.CONFIG));
                 return OptimisticTxnRunner.Plan.of(command);

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.publish;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Records;
 import dev.store.server.service.configuration.state.ConfigView;
 
@@ -10,6 +11,7 @@ import dev.store.server.service.configuration.state.ConfigView;
  * The dependencies that all calls of the configuration service share.
  *
  * @param authorizer checks the permission for entries that placeholders refer to
+ * @param canarySteps whether every step of a canary release may rewrite its version; older members take that for a promotion
  */
 public record ConfigContext(
         ConfigView view,
@@ -19,4 +21,5 @@ public record ConfigContext(
         OptimisticTxnRunner txnRunner,
         PublishValidator validator,
         VersionExpiry expiry,
-        Authorizer authorizer) {}
+        Authorizer authorizer,
+        FeatureLevelCheck canarySteps) {}

@@ -9,23 +9,30 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigProblem;
 import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.api.v1.ConfigValidateResponse;
+import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ContentParser;
+import dev.store.server.service.configuration.format.PlaceholderResolver;
+import dev.store.server.service.configuration.format.PropertiesContent;
 import dev.store.server.service.configuration.format.SourceMap;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Serves {@code Config.Validate}. The verdict comes from the same {@link PublishValidator} that checks a publication, so
@@ -46,11 +53,22 @@ public final class DraftValidation {
                 .setTypeValue(request.getTypeValue())
                 .setContent(request.getContent())
                 .build());
-        return context.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> context.pool()
-                .submit(() -> ConfigValidateResponse.newBuilder()
-                        .setHeader(context.headers().at(revision))
-                        .addAllProblems(problems(caller, name, request, revision))
-                        .build()));
+        return context.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> context.records()
+                .reads()
+                .large(
+                        ReadOptions.newBuilder()
+                                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                                .setAtLeastRevision(revision)
+                                .build(),
+                        view -> ConfigValidateResponse.newBuilder()
+                                .setHeader(context.headers().at(revision))
+                                .addAllProblems(Stream.concat(
+                                                problems(caller, name, request, revision).stream(),
+                                                unresolved(caller, name, request, new ConfigKeyspaceReader(view))
+                                                        .stream())
+                                        .limit(MAX_PROBLEMS)
+                                        .toList())
+                                .build()));
     }
 
     private List<ConfigProblem> problems(Caller caller, EntryName name, ConfigValidateRequest request, long revision) {
@@ -70,6 +88,11 @@ public final class DraftValidation {
                             revision,
                             /* allowUnknownServices= */ false);
             List<ConfigProblem> problems = new ArrayList<>();
+            PropertiesContent.repeatedKey(request.getType(), request.getContent())
+                    .ifPresent(message -> problems.add(ConfigProblem.newBuilder()
+                            .setMessage(message)
+                            .setWarning(true)
+                            .build()));
             difference.ifPresent(message -> problems.add(ConfigProblem.newBuilder()
                     .setMessage(message)
                     .setWarning(!name.group().equals(SpringCompatibilityCheck.GROUP))
@@ -92,6 +115,36 @@ public final class DraftValidation {
             List<ConfigProblem> violations =
                     e.details().containsKey("schema") ? violations(name, request, source) : List.of();
             return violations.isEmpty() ? List.of(ruleViolation(e, source)) : violations;
+        }
+    }
+
+    /** Warns of the first placeholder that cannot be resolved. It says nothing about entries that the caller may not read. */
+    private Optional<ConfigProblem> unresolved(
+            Caller caller, EntryName name, ConfigValidateRequest request, ConfigKeyspaceReader stored) {
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        ConfigEntry draft = ConfigEntry.newBuilder()
+                .setType(request.getType())
+                .setContent(request.getContent())
+                .build();
+        PlaceholderResolver resolver = new PlaceholderResolver(name.namespace(), other -> {
+            permissions.require(ConfigPermissions.readPermission(other));
+            return other.equals(name)
+                    ? draft
+                    : stored.find(other)
+                            .filter(record -> !record.getDeleted())
+                            .flatMap(record -> stored.findVersion(other, record.getNewestVersion()))
+                            .orElse(null);
+        });
+        try {
+            resolver.resolve(name, request.getType(), request.getContent().toStringUtf8());
+            return Optional.empty();
+        } catch (StoreException e) {
+            return e.code() == ErrorCode.PLACEHOLDER_UNRESOLVED
+                    ? Optional.of(ConfigProblem.newBuilder()
+                            .setMessage(String.valueOf(e.getMessage()))
+                            .setWarning(true)
+                            .build())
+                    : Optional.empty();
         }
     }
 

@@ -20,6 +20,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
+import dev.store.server.service.configuration.format.PropertiesContent;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -227,6 +228,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                     }
                     warnings.add(item.name + ": " + difference);
                 });
+        PropertiesContent.repeatedKey(next.getType(), draft.getContent())
+                .ifPresent(repeated -> warnings.add(item.name + ": " + repeated));
         return next.build();
     }
 

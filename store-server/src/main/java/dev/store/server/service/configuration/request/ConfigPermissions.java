@@ -8,6 +8,7 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
@@ -77,6 +78,9 @@ public final class ConfigPermissions {
 
     public static final MethodPermission<ConfigStartGrayRequest> START_GRAY = MethodPermission.write(
             KIND, request -> entry(request.hasDraft() ? request.getDraft().getKey() : request.getKey()));
+
+    public static final MethodPermission<ConfigSearchRequest> SEARCH = MethodPermission.readOrFilter(
+            KIND, ConfigSearchRequest::getReadableOnly, request -> group(request.getGroup(), ""));
 
     private ConfigPermissions() {}
 

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.keyspace.KeyRecord;
@@ -8,6 +9,8 @@ import dev.store.raft.v1.ConfigLabel;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.EntryName;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,6 +21,8 @@ import java.util.TreeMap;
  * @param cached whether the content is cached; otherwise it must be read from the keyspace
  */
 public record EntryVersion(ConfigEntry entry, boolean cached) {
+    private static final int STEPS_BYTES = 16 << 10;
+
     public long number() {
         return entry.getVersion();
     }
@@ -71,12 +76,24 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
         for (ConfigLabel label : record.getLabelsList()) {
             entry.putLabels(label.getName(), label.getValue());
         }
+        entry.addAllCanarySteps(record.getCanaryStepsList());
+        if (entry.getCanaryStepsCount() > 0) {
+            entry.getCanaryStepsBuilder(entry.getCanaryStepsCount() - 1)
+                    .setPrincipal(row.modifiedBy())
+                    .setAtMs(row.modifiedAtMs());
+        }
         return new EntryVersion(entry.build(), true);
     }
 
-    /** The record for rewriting a version. It names the original publisher, since another caller writes the row. */
-    public static ConfigVersionRecord rewrittenRecord(ConfigEntry entry) {
+    /** The record of a version after a step of its canary release. It names the original publisher, since another caller writes the row. */
+    public static ConfigVersionRecord rewrittenRecord(ConfigEntry entry, ConfigCanaryStep step) {
+        Deque<ConfigCanaryStep> steps = new ArrayDeque<>(entry.getCanaryStepsList());
+        steps.add(step);
+        while (steps.stream().mapToInt(ConfigCanaryStep::getSerializedSize).sum() > STEPS_BYTES) {
+            steps.remove();
+        }
         return record(entry).toBuilder()
+                .addAllCanarySteps(steps)
                 .setPrincipal(RecordCreator.stored(entry.getPrincipal()))
                 .build();
     }

@@ -32,6 +32,7 @@ final class ConfigSubscriberState {
     private record Running(long version, long atMs, String failure) {}
 
     private final String namespace;
+    private final String principal;
     private final ConfigInstance description;
     private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>(2);
@@ -55,6 +56,7 @@ final class ConfigSubscriberState {
      * @param onStop runs when the node stops
      */
     ConfigSubscriberState(Caller caller, ConfigSubscription subscription, Runnable onWork, Runnable onStop) {
+        this.principal = caller.principal();
         this.namespace = caller.namespace();
         this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());
         this.description = subscription.getInstance().getAddress().isEmpty()
@@ -88,6 +90,10 @@ final class ConfigSubscriberState {
 
     CanaryCandidate instance() {
         return instance;
+    }
+
+    String principal() {
+        return principal;
     }
 
     String namespace() {

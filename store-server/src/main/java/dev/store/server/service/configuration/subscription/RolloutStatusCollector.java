@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.subscription;
 
+import dev.store.api.v1.ConfigAcknowledgeRequest;
+import dev.store.api.v1.ConfigAcknowledgeResponse;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
@@ -7,10 +9,13 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.ConfigPeerGrpc;
+import dev.store.server.core.peer.v1.LocalAcknowledgeRequest;
+import dev.store.server.core.peer.v1.LocalAcknowledgeResponse;
 import dev.store.server.core.peer.v1.LocalReceiptsRequest;
 import dev.store.server.core.peer.v1.LocalReceiptsResponse;
 import dev.store.server.core.records.Records;
@@ -93,9 +98,7 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                 .setEntry(request)
                 .setAtLeastRevision(revision)
                 .build();
-        return ClusterSurvey.all(replica.info(), () -> local(name), member -> ConfigPeerGrpc.newFutureStub(
-                                others.apply(member.clientEndpoint()))
-                        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        return ClusterSurvey.all(replica.info(), () -> local(name), member -> peer(member)
                         .localReceipts(forwarded))
                 .thenApply(results -> {
                     ConfigReceiptsResponse.Builder response =
@@ -116,5 +119,56 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                             .thenComparing(ConfigReceipt::getMember));
                     return response.addAllReceipts(receipts).build();
                 });
+    }
+
+    /** Passes an acknowledgement to all members, because a load balancer may have sent the stream to another one. */
+    public CompletableFuture<ConfigAcknowledgeResponse> acknowledge(
+            Caller caller, ConfigAcknowledgeRequest request, ResponseHeaders headers) {
+        EntryName name =
+                ConfigRequests.entry(caller.namespace(), request.getAck().getKey());
+        ConfigRequests.text("instance_id", request.getInstanceId());
+        if (request.getInstanceId().isEmpty() || request.getAck().getVersion() <= 0) {
+            throw ConfigRequests.invalid("request", "incomplete", "instance_id and ack.version");
+        }
+        LocalAcknowledgeRequest forwarded = LocalAcknowledgeRequest.newBuilder()
+                .setPrincipal(caller.principal())
+                .setRequest(request.toBuilder()
+                        .setNamespace(caller.namespace())
+                        .setAck(request.getAck().toBuilder()
+                                .setFailure(
+                                        ConfigRequests.sanitize(request.getAck().getFailure()))))
+                .build();
+        return ClusterSurvey.all(replica.info(), () -> acknowledgeHere(forwarded), member -> peer(member)
+                        .localAcknowledge(forwarded))
+                .thenApply(results -> {
+                    if (results.stream()
+                            .anyMatch(result -> result.response() != null
+                                    && result.response().getFound())) {
+                        return ConfigAcknowledgeResponse.newBuilder()
+                                .setHeader(headers.at(records.reached()))
+                                .build();
+                    }
+                    throw ConfigRequests.invalid(
+                            "instance_id",
+                            request.getInstanceId(),
+                            "that of your open subscription to " + name + " on a reachable member; subscribe again");
+                });
+    }
+
+    @Override
+    public void localAcknowledge(LocalAcknowledgeRequest request, StreamObserver<LocalAcknowledgeResponse> call) {
+        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(acknowledgeHere(request)));
+    }
+
+    private LocalAcknowledgeResponse acknowledgeHere(LocalAcknowledgeRequest forwarded) {
+        return LocalAcknowledgeResponse.newBuilder()
+                .setFound(subscriptions.acknowledge(
+                        forwarded.getPrincipal(), forwarded.getRequest(), System.currentTimeMillis()))
+                .build();
+    }
+
+    private ConfigPeerGrpc.ConfigPeerFutureStub peer(MemberAddress member) {
+        return ConfigPeerGrpc.newFutureStub(others.apply(member.clientEndpoint()))
+                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.subscription;
 
+import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.service.configuration.request.EntryName;
@@ -104,6 +105,18 @@ public final class Subscriptions implements ConfigView.Listener {
             }
         }
         return rolloutStatus;
+    }
+
+    /** Records an acknowledgement for the principal's subscribers with an instance id, and returns whether there are any. */
+    boolean acknowledge(String principal, ConfigAcknowledgeRequest request, long atMs) {
+        EntryName name = EntryName.of(request.getNamespace(), request.getAck().getKey());
+        List<ConfigSubscriberState> own = subscribers(name).stream()
+                .filter(subscriber -> subscriber.instance().id().equals(request.getInstanceId())
+                        && subscriber.principal().equals(principal)
+                        && subscriber.knownVersion(name) != null)
+                .toList();
+        own.forEach(subscriber -> subscriber.acknowledged(request.getAck(), atMs));
+        return !own.isEmpty();
     }
 
     /** Reports the number of subscribers, and how many of their entries were applied or failed. */
