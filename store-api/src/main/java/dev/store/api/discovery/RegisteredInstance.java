@@ -24,6 +24,7 @@ public final class RegisteredInstance implements AutoCloseable {
     private final InstanceRef name;
     private final CheckReports reports = new CheckReports();
     private volatile String replacedAddress = "";
+    private volatile boolean drainedByOperator;
     private Instance description;
     private @Nullable CompletableFuture<Void> returning;
 
@@ -61,6 +62,12 @@ public final class RegisteredInstance implements AutoCloseable {
 
     void registered(RegisterResponse response) {
         replacedAddress = response.getReplacedAddress();
+        drainedByOperator = response.getOverride().getDraining();
+    }
+
+    /** Whether an operator's earlier drain applied when the instance was registered, so that it gets no traffic. */
+    public boolean drainedByOperator() {
+        return drainedByOperator;
     }
 
     /**

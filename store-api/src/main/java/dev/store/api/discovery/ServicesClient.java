@@ -169,14 +169,17 @@ public final class ServicesClient {
                 .thenApply(DeregisterResponse::getFound);
     }
 
-    /** Starts or stops draining an instance. A draining instance gets no new traffic. */
+    /**
+     * Starts or stops draining an instance, as an operator: the drain outlasts the instance's restarts, unless this client
+     * deregisters it. An application drains itself with {@link RegisteredInstance#drain}.
+     */
     public CompletableFuture<Void> drain(String service, String node, String id, boolean draining) {
         return update(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))
                 .setDraining(draining));
     }
 
-    /** Changes the load-balancing weight of an instance, 1 to 6,553,500. */
+    /** Changes the load-balancing weight of an instance, 1 to 6,553,500. It lasts as long as a {@link #drain}. */
     public CompletableFuture<Void> weight(String service, String node, String id, int weight) {
         return update(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))

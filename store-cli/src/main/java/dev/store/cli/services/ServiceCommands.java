@@ -36,6 +36,7 @@ public final class ServiceCommands extends GroupCommand {
                 .addSubcommand(new ServiceResolve(context))
                 .addSubcommand(new ServiceWatchCommand(context))
                 .addSubcommand(new ServiceDrain(context))
+                .addSubcommand(new ServiceWeight(context))
                 .addSubcommand(new ServiceCheck(context))
                 .addSubcommand(new ServicePolicyCommand(context))
                 .addSubcommand(new ServiceForget(context));

@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "drain",
         header = "Drain an instance, so that it receives no new calls.",
+        description = "The drain outlasts restarts of the instance, until you end it with --off.",
         footer = {
             "",
             "Examples:",

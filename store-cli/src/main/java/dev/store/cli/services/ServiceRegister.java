@@ -3,7 +3,6 @@ package dev.store.cli.services;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.text.HostPort;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -24,11 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "Without --ttl, the instance is persistent and stays until it is deregistered. With --ttl,"
                     + " it is kept alive until Ctrl-C or until COMMAND exits, and is then deregistered.",
             "The exit code is that of COMMAND.",
+            "If the cluster is unavailable, COMMAND starts after --timeout, and is registered as soon as possible.",
             "On SIGINT or SIGTERM, the instance is deregistered first, and then COMMAND is terminated."
         },
         footer = {
@@ -53,9 +49,6 @@ import picocli.CommandLine.Parameters;
             "  store service register payments 10.0.0.7:8080 --http-check /health"
         })
 final class ServiceRegister extends StreamCommand {
-    private static final Duration DEREGISTER_TIMEOUT = Duration.ofSeconds(2);
-    /** The time between SIGTERM and SIGKILL for the child command. */
-    private static final long GRACE_MILLIS = 5_000;
 
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
@@ -162,28 +155,33 @@ final class ServiceRegister extends StreamCommand {
     @Nullable
     String httpCheck;
 
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            order = 14,
+            description = "Time between SIGTERM and SIGKILL for COMMAND. Default: 5s.")
+    String grace = "5s";
+
     ServiceRegister(Context context) {
         super(context);
     }
 
     @Override
     protected int run(StoreClient client) throws IOException {
-        Registration registration = registration();
-        RegisteredInstance registered;
-        try {
-            registered = client.services().register(registration).join();
-        } catch (CompletionException e) {
-            throw GrpcErrors.fromGrpc(e);
+        long graceMillis = Durations.parseMillis("--grace", grace);
+        RetriedRegistration registered = new RetriedRegistration(client.services(), registration(), context);
+        RegisteredInstance first = registered.start(/* survivesOutage= */ !command.isEmpty());
+        if (first != null) {
+            print(first.replacedAddress());
         }
-        print(registered.replacedAddress());
         if (ttl == null && command.isEmpty()) {
             return ExitCode.OK;
         }
         if (command.isEmpty()) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> deregister(registered), "store-farewell"));
+            Runtime.getRuntime().addShutdownHook(new Thread(registered::deregister, "store-farewell"));
             return waitForever();
         }
-        return runCommand(registered);
+        return runCommand(registered, graceMillis);
     }
 
     private static int waitForever() {
@@ -195,21 +193,21 @@ final class ServiceRegister extends StreamCommand {
         return ExitCode.OK;
     }
 
-    private int runCommand(RegisteredInstance registered) throws IOException {
+    private int runCommand(RetriedRegistration registered, long graceMillis) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         UserLocale.restore(builder.environment());
         ProcessTree process;
         try {
             process = new ProcessTree(builder);
         } catch (IOException e) {
-            deregister(registered);
+            registered.deregister();
             throw e;
         }
         // Deregister first, so that callers move to other instances while the command finishes its work.
         Thread shutdownHook = new Thread(
                 () -> {
-                    deregister(registered);
-                    process.terminate(GRACE_MILLIS, () -> false);
+                    registered.deregister();
+                    process.terminate(graceMillis, () -> false);
                 },
                 "store-farewell");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
@@ -217,12 +215,12 @@ final class ServiceRegister extends StreamCommand {
         try {
             exitCode = process.root().waitFor();
         } catch (InterruptedException e) {
-            process.terminate(GRACE_MILLIS, () -> false);
+            process.terminate(graceMillis, () -> false);
             Thread.currentThread().interrupt();
             exitCode = ExitCode.FAILED;
         }
         HoldingCommand.removeShutdownHook(shutdownHook);
-        deregister(registered);
+        registered.deregister();
         return exitCode;
     }
 
@@ -235,17 +233,6 @@ final class ServiceRegister extends StreamCommand {
         return Files.isReadable(HOST_NAME)
                 ? Files.readString(HOST_NAME).strip()
                 : InetAddress.getLocalHost().getHostName();
-    }
-
-    private static void deregister(RegisteredInstance registered) {
-        try {
-            registered.deregister().get(DEREGISTER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // The cluster will detect the missing heartbeats.
-            registered.letGo();
-        }
     }
 
     private HostPort hostPort() {

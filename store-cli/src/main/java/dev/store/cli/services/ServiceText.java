@@ -83,6 +83,8 @@ final class ServiceText {
                 .field("region", instance.getRegion())
                 .field("weight", weight(instance))
                 .field("draining", instance.getDraining())
+                .field("drained_by_operator", state.getOverride().getDraining())
+                .field("weighted_by_operator", state.getOverride().getWeight() != 0)
                 .field("ttl_ms", instance.getTtlMs())
                 .array("tags");
         instance.getTagsList().forEach(json::element);

@@ -41,8 +41,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code store service} commands against a scripted member. */
 @Timeout(60)
@@ -420,6 +422,45 @@ class ServiceCommandsTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);
             assertThat(run.err()).containsOnlyOnce("no role").doesNotContain("interrupted");
+        }
+    }
+
+    @Test
+    void aCommandStartsDuringAnOutageAndIsRegisteredAfterwards(@TempDir Path directory) throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(DiscoveryGrpc.getRegisterMethod(), request -> {
+            if (!Files.exists(directory.resolve("started"))) {
+                throw new StoreException(ErrorCode.NO_LEADER, "no leader");
+            }
+            directory.resolve("registered").toFile().mkdir();
+            return RegisterResponse.getDefaultInstance();
+        }))) {
+            CommandRun run = CommandRun.against(member.endpoint())
+                    .run(
+                            "service",
+                            "register",
+                            "pay",
+                            "10.0.0.1:80",
+                            "--timeout",
+                            "300ms",
+                            "--",
+                            "sh",
+                            "-c",
+                            "cd \"$0\"; touch started; for i in $(seq 500); do [ -e registered ] && exit 9; sleep 0.1; done",
+                            directory.toString());
+            assertThat(run.exitCode()).isEqualTo(9);
+            assertThat(run.err()).contains("not registered yet");
+        }
+    }
+
+    @Test
+    void weightTakesANumberOrAReset() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getUpdateInstanceMethod(), request -> UpdateInstanceResponse.getDefaultInstance()))) {
+            assertThat(Stream.of(" 5", " --reset", "", " 5 --reset").map(rest -> CommandRun.against(member.endpoint())
+                            .run(("service weight pay h 1" + rest).split(" "))
+                            .exitCode()))
+                    .containsExactly(0, 0, 2, 2);
+            assertThat(member.requests().toString()).contains("weight: 5", "reset_weight: true");
         }
     }
 }

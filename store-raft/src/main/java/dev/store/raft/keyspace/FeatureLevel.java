@@ -40,7 +40,7 @@ public final class FeatureLevel {
 
     /**
      * Records and fields that older members would ignore or drop, such as an operator's settings of an instance and new
-     * gateway options. The state machine is unchanged.
+     * gateway options. Older members would also authorize the new records differently.
      */
     public static final int APPLICATIONS = 8;
 

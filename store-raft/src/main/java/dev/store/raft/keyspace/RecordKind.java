@@ -15,6 +15,8 @@ public enum RecordKind {
     CHECK('k'),
     /** The policy of a service: service. */
     SERVICE('s'),
+    /** An operator's drain and weight of an instance, from feature level 8: service, node, id. */
+    OVERRIDE('d'),
     /** The head record of a configuration entry, which names its latest version: group, name. */
     CONFIG('c'),
     /** A version of a configuration entry: group, name, number. */

@@ -36,7 +36,7 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
             return new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameRange.ALL, true);
         }
         return switch (kind) {
-            case INSTANCE, HEARTBEAT, CHECK -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, false);
+            case INSTANCE, HEARTBEAT, CHECK, OVERRIDE -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, false);
             case SERVICE -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, true);
             case CONFIG, CONFIG_VERSION, CONFIG_GRAY -> grouped(prefix, false);
             case CONFIG_SCHEMA, CONFIG_POLICY -> grouped(prefix, true);

@@ -272,6 +272,10 @@ final class EurekaWrites {
         InstanceRef ref = Instances.ref(next.build());
         RegisterRequest.Builder request =
                 RegisterRequest.newBuilder().setInstance(next).setIfModRevision(expectedRevision(ref, earlier));
+        if (action.equals(EurekaInstance.MODIFIED)) {
+            // Only an operator's change of the status has this action.
+            request.setOverrideDraining(next.getDraining() && EurekaFields.get(next, EurekaFields.OVERRIDE) != null);
+        }
         earlier.stream()
                 .map(EurekaInstance::ref)
                 .filter(other -> !other.equals(ref))

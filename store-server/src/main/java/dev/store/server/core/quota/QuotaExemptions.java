@@ -66,7 +66,9 @@ final class QuotaExemptions {
      */
     static boolean passesWhenFull(Scope scope, Put put, @Nullable KeyRecord present, KeyspaceView view) {
         return switch (kind(put)) {
-            case CHECK -> true;
+            case CHECK, OVERRIDE -> true;
+            // Only a step of a canary release rewrites a version.
+            case CONFIG_VERSION -> present != null;
             case INSTANCE -> present != null && startsDraining(present.value(), put.getValue());
             case CONFIG_POLICY -> hasEntries(scope, RecordKey.parts(put.getKey(), 2), view);
             case BARRIER -> parse(BarrierRecord.parser(), put.getValue()).hasOpenBarrier();
@@ -75,9 +77,14 @@ final class QuotaExemptions {
     }
 
     private static boolean startsDraining(ByteString before, ByteString after) {
-        return after.size() - before.size() <= DRAIN_BYTES
-                && !parse(InstanceRecord.parser(), before).getInstance().getDraining()
-                && parse(InstanceRecord.parser(), after).getInstance().getDraining();
+        return after.size() - before.size() <= DRAIN_BYTES && drains(after) > drains(before);
+    }
+
+    /** An operator can also drain an instance that has already drained itself. */
+    private static int drains(ByteString value) {
+        InstanceRecord record = parse(InstanceRecord.parser(), value);
+        return (record.getInstance().getDraining() ? 1 : 0)
+                + (record.getOverride().getDraining() ? 1 : 0);
     }
 
     /** @param target a group and the name of an entry, which is empty for the whole group */

@@ -28,6 +28,9 @@ public final class Instances {
     private static final Pattern WEIGHT = Pattern.compile("[0-9]{1,5}");
     private static final int CONSUL_WEIGHT_MAX = 65_535;
 
+    /** The metadata entry with the reason of a drain. */
+    public static final String DRAIN_REASON = "consul-maintenance-reason";
+
     private Instances() {}
 
     /** The name of the node that an instance runs on. For the record of a node, this is the node's name as it was written. */

@@ -21,6 +21,7 @@ import dev.store.server.service.discovery.check.AliasChecks;
 import dev.store.server.service.discovery.check.CheckProber;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.InstanceReaper;
+import dev.store.server.service.discovery.registry.OverrideExpiry;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.ActiveCheckValidator;
 import dev.store.server.service.discovery.request.UpgradeValidator;
@@ -86,7 +87,8 @@ public final class DiscoveryModule implements ServerModule {
                 context.quotas()::watch,
                 (delay, action) -> {
                     var unused = context.threads().timer().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
-                });
+                },
+                (caller, service) -> DiscoveryService.mayRead(context.authorizer(), caller, service));
     }
 
     /** The subscriptions to services. Available once the module is open. */
@@ -102,6 +104,11 @@ public final class DiscoveryModule implements ServerModule {
         InstanceReaper reaper = new InstanceReaper(context.replica(), registry, System::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
         context.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
+        context.everyOnLeader(
+                Duration.ofMinutes(1), "overrides", () -> OverrideExpiry.due(view, System.currentTimeMillis())
+                        .forEach(command -> {
+                            var unused = context.records().commit(command);
+                        }));
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         threads.every(Duration.ofSeconds(1), "instance cache", () -> view.trimCache(System.nanoTime()));
         ChecksSettings checks = context.settings().checks();

@@ -49,6 +49,7 @@ import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.request.InstanceRequests;
 import dev.store.server.service.discovery.view.InstanceSelection;
 import dev.store.server.service.discovery.view.LiveInstance;
+import dev.store.server.service.discovery.view.OverrideTable;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
@@ -135,8 +136,10 @@ final class DiscoveryService {
                         this::deleteService)
                 .unary(
                         DiscoveryGrpc.getListServicesMethod(),
-                        MethodPermission.read(
-                                AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.prefix(request.getPrefixBytes())),
+                        MethodPermission.readOrFilter(
+                                AccessKind.ACCESS_KIND_SERVICES,
+                                ListServicesRequest::getReadableOnly,
+                                request -> NameRange.prefix(request.getPrefixBytes())),
                         this::listServices)
                 .unaryEncoded(
                         DiscoveryGrpc.getResolveMethod(),
@@ -181,11 +184,17 @@ final class DiscoveryService {
         String replaced = replacedAddress(caller, instance);
         return rules.check(instance)
                 .thenCompose(allowed -> registry.register(caller, request))
-                .thenApply(revision -> RegisterResponse.newBuilder()
+                .thenApply(revision -> withOverride(caller, instance)
                         .setHeader(headers.at(revision))
                         .setTtlMs(instance.getTtlMs())
                         .setReplacedAddress(replaced)
                         .build());
+    }
+
+    private RegisterResponse.Builder withOverride(Caller caller, Instance instance) {
+        OverrideTable.Row row = registry.view().overrides().get(caller.namespace(), InstanceKey.of(instance));
+        RegisterResponse.Builder response = RegisterResponse.newBuilder();
+        return row.revision() == 0 ? response : response.setOverride(row.value().getSettings());
     }
 
     /**
@@ -306,6 +315,9 @@ final class DiscoveryService {
             if (!service.name().startsWith(request.getPrefix())) {
                 break;
             }
+            if (request.getReadableOnly() && !mayRead(authorizer, caller, service.name())) {
+                continue;
+            }
             if (response.getServicesCount() == limit) {
                 response.setMore(true);
                 break;
@@ -314,6 +326,13 @@ final class DiscoveryService {
             shown = Math.max(shown, service.lastChange());
         }
         return response.setHeader(headers.at(shown)).build();
+    }
+
+    static boolean mayRead(Authorizer authorizer, Caller caller, String service) {
+        return authorizer
+                .permissions(caller)
+                .allows(RequiredPermission.read(
+                        AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
 
     /** Returns the encoded response with the matching instances. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,10 @@ final class ServiceWatch extends Subscription {
      * @param service the watched service; null for all services
      * @param namesOnly whether to send service summaries without instances
      * @param nodes whether a watch of all services includes the records of nodes
+     * @param visible selects the services that the watcher is told about
      */
-    record WatchScope(String namespace, @Nullable String service, boolean namesOnly, boolean nodes) {
+    record WatchScope(
+            String namespace, @Nullable String service, boolean namesOnly, boolean nodes, Predicate<String> visible) {
         boolean covers(String name) {
             return service == null ? nodes || !name.equals(Instances.NODES) : service.equals(name);
         }
@@ -214,7 +217,7 @@ final class ServiceWatch extends Subscription {
 
     private @Nullable ServiceVersion current(String name) {
         ServiceSnapshot snapshot = watches.view().service(wanted.namespace(), name);
-        return snapshot == null ? null : snapshot.version();
+        return snapshot == null || !wanted.visible().test(name) ? null : snapshot.version();
     }
 
     /** The messages that bring the watcher's state of a service up to date. */

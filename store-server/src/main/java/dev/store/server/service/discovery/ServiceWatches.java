@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -41,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * deployment of one service can take.
  */
 final class ServiceWatches implements ServiceDirectory.ChangeListener {
-    static final MethodPermission<WatchServicesRequest> PERMISSION = MethodPermission.read(
+    static final MethodPermission<WatchServicesRequest> PERMISSION = MethodPermission.readOrFilter(
             AccessKind.ACCESS_KIND_SERVICES,
+            request -> request.getReadableOnly() && !request.hasService(),
             request -> request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL);
 
     private static final int HOLD_FROM_WATCHERS = 10;
@@ -58,12 +60,14 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
      * @param fresh completes when they have reached a revision
      * @param quota counts a watch in a namespace, and returns the action that releases it
      * @param timer runs an action after a delay
+     * @param mayRead whether a caller may read a service
      */
     record Sources(
             LongSupplier reached,
             LongFunction<CompletableFuture<?>> fresh,
             Function<String, Runnable> quota,
-            BiConsumer<Duration, Runnable> timer) {}
+            BiConsumer<Duration, Runnable> timer,
+            BiPredicate<Caller, String> mayRead) {}
 
     private final ServiceView view;
     private final Sources sources;
@@ -132,8 +136,12 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
                     case SCOPE_NOT_SET ->
                         throw InstanceRequests.invalid("scope", "not set", "one of service, all_instances, names");
                 };
-        ServiceWatch.WatchScope scope =
-                new ServiceWatch.WatchScope(caller.namespace(), service, request.hasNames(), request.getNodes());
+        ServiceWatch.WatchScope scope = new ServiceWatch.WatchScope(
+                caller.namespace(),
+                service,
+                request.hasNames(),
+                request.getNodes(),
+                request.getReadableOnly() ? name -> sources.mayRead.test(caller, name) : name -> true);
         ServiceWatch watch = new ServiceWatch(
                 subscriber,
                 this,

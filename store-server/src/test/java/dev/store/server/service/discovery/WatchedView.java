@@ -33,7 +33,8 @@ final class WatchedView {
                     () -> revision,
                     CompletableFuture::completedFuture,
                     namespace -> () -> {},
-                    (delay, action) -> timers.add(action)),
+                    (delay, action) -> timers.add(action),
+                    (caller, service) -> true),
             Runnable::run);
 
     WatchedView() {

@@ -35,6 +35,7 @@ public final class InstanceEdit {
     private final List<InstanceRef> replaces = new ArrayList<>();
     private final long revision;
     private final Instance.Builder instance;
+    private boolean changesMaintenance;
 
     private InstanceEdit(Instance instance, long revision) {
         this.instance = instance.toBuilder().clearChecks();
@@ -77,7 +78,7 @@ public final class InstanceEdit {
                 .limit(Limits.INSTANCE_CHECKS)
                 .forEach(edit.replaces::add);
         Instance registered = present.registered();
-        edit.setMaintenance(registered.getDraining(), registered.getMetadataOrDefault(StoredFields.REASON, ""));
+        edit.setDraining(registered.getDraining(), registered.getMetadataOrDefault(StoredFields.REASON, ""));
         if (StoredFields.isFromConsul(registered)) {
             registered.getChecksList().forEach(check -> edit.checks.put(check.getName(), check));
             edit.moveOptionsToChecks(present);
@@ -127,6 +128,11 @@ public final class InstanceEdit {
 
     /** Turns maintenance mode on or off. */
     void setMaintenance(boolean enable, String reason) {
+        changesMaintenance = true;
+        setDraining(enable, reason);
+    }
+
+    private void setDraining(boolean enable, String reason) {
         instance.setDraining(enable).removeMetadata(StoredFields.REASON);
         if (enable && !reason.isEmpty()) {
             instance.putMetadata(StoredFields.REASON, reason);
@@ -153,8 +159,11 @@ public final class InstanceEdit {
         if (!upgraded) {
             moveOptionsToInstance(whole);
         }
-        return RegisterRequest.newBuilder()
-                .setNamespace(namespace)
+        RegisterRequest.Builder request = RegisterRequest.newBuilder();
+        if (changesMaintenance) {
+            request.setOverrideDraining(whole.getDraining());
+        }
+        return request.setNamespace(namespace)
                 .setInstance(whole)
                 .setUpdate(true)
                 .addAllReplaces(replaces)

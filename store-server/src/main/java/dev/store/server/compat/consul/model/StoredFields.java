@@ -48,7 +48,7 @@ public final class StoredFields {
     static final String CHECK_OUTPUT_MAX = "consul.outputMaxSize";
 
     /** The metadata entry that says why an instance or node is in maintenance. */
-    public static final String REASON = "consul-maintenance-reason";
+    public static final String REASON = Instances.DRAIN_REASON;
 
     static final String HEARTBEAT = "heartbeat";
 

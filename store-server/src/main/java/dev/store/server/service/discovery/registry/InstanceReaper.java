@@ -56,6 +56,7 @@ public final class InstanceReaper {
             boolean heartbeatExpired) {}
 
     private final Replica replica;
+    private final ServiceRegistry registry;
     private final Records records;
     private final ServiceView view;
     private final LongSupplier nanoClock;
@@ -66,6 +67,7 @@ public final class InstanceReaper {
 
     public InstanceReaper(Replica replica, ServiceRegistry registry, LongSupplier nanoClock) {
         this.replica = replica;
+        this.registry = registry;
         this.records = registry.records();
         this.view = registry.view();
         this.nanoClock = nanoClock;
@@ -175,8 +177,8 @@ public final class InstanceReaper {
 
     private void remove(Outage outage, LiveInstance live) {
         InstanceKey key = live.key();
-        RecordCommand command =
-                RecordCommand.by(JOB.in(outage.namespace)).whenModifiedAt(key.instanceRecord(), live.modRevision());
+        RecordCommand command = registry.removal(JOB.in(outage.namespace), key, live)
+                .whenModifiedAt(key.instanceRecord(), live.modRevision());
         if (outage.check.isEmpty() && heartbeatExpired(live)) {
             command.whenMissing(key.heartbeatRecord());
         } else {
@@ -185,20 +187,17 @@ public final class InstanceReaper {
                     .forEach(check -> command.whenModifiedAt(
                             key.checkRecord(check.getName()), live.checkRevision(check.getName())));
         }
-        live.leases().forEach(command::revoke);
         inFlight.add(outage);
-        var unused = records.commit(ServiceRegistry.removal(command, key).build())
-                .whenComplete((result, failure) -> {
-                    inFlight.remove(outage);
-                    if (failure == null && result.getTxn().getSucceeded()) {
-                        LOG.info(
-                                "removed an instance that was critical for too long: namespace={} instance={}"
-                                        + " revision={}",
-                                outage.namespace,
-                                key,
-                                result.getRevision());
-                    }
-                });
+        var unused = records.commit(command.build()).whenComplete((result, failure) -> {
+            inFlight.remove(outage);
+            if (failure == null && result.getTxn().getSucceeded()) {
+                LOG.info(
+                        "removed an instance that was critical for too long: namespace={} instance={}" + " revision={}",
+                        outage.namespace,
+                        key,
+                        result.getRevision());
+            }
+        });
     }
 
     /** Records when heartbeats and checks expired. Without a record, a restarted member would not know the time. */

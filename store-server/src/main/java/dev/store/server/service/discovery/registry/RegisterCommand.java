@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the Raft command for one attempt to register a service instance, from this member's in-memory view of the
  * registry.
  *
- * <p>A plain registration overwrites any existing instance unconditionally. Any other registration, such as an update,
+ * <p>A plain registration overwrites any existing instance, except for an operator's settings. Any other registration
  * depends on what the view shows, so its command is {@linkplain #isConditional conditional} on the revisions that were
  * read.
  */
@@ -35,6 +35,7 @@ final class RegisterCommand {
     private final RegisterRequest request;
     private final Instance instance;
     private final InstanceKey key;
+    private final OverrideEdit override;
 
     /** The registered instance with the same key, if any. */
     private final @Nullable LiveInstance same;
@@ -44,7 +45,7 @@ final class RegisterCommand {
     /** The instance that this registration continues. */
     private final @Nullable LiveInstance present;
 
-    RegisterCommand(Caller caller, RegisterRequest request, ServiceView view) {
+    RegisterCommand(Caller caller, RegisterRequest request, ServiceView view, OverrideEdit override) {
         this.caller = caller;
         this.request = request;
         this.instance = request.getInstance();
@@ -57,6 +58,14 @@ final class RegisterCommand {
                 .flatMap(other -> Stream.ofNullable(view.find(caller.namespace(), other)))
                 .toList();
         this.present = same != null || replaced.isEmpty() ? same : replaced.get(0);
+        this.override = override;
+        if (same == null && present != null) {
+            override.moveFrom(present.key());
+        }
+        if (request.hasOverrideDraining()) {
+            override.drain(request.getOverrideDraining(), instance);
+        }
+        override.ownWeight(instance.getWeight());
     }
 
     boolean isConditional() {
@@ -90,7 +99,8 @@ final class RegisterCommand {
         return request.getUpdate()
                 && live != null
                 && replaced.isEmpty()
-                && live.instance().equals(instance)
+                && !override.isChanged()
+                && live.instance().equals(override.merged(instance))
                 && live.registration().equals(request.getRegistration())
                 && (!live.ephemeral() || live.leaseId() != 0)
                 && request.getResultsList().stream()
@@ -126,8 +136,8 @@ final class RegisterCommand {
         } else {
             command.delete(key.heartbeatRecord());
         }
-        command.delete(key.checkRecord(InstanceKey.HEARTBEAT))
-                .put(key.instanceRecord(), ServiceRegistry.record(caller, instance, request.getRegistration()));
+        command.delete(key.checkRecord(InstanceKey.HEARTBEAT));
+        override.put(command, instance, request.getRegistration());
         if (replaced.stream().noneMatch(other -> other.key().service().equals(key.service()))) {
             command.putIfMissing(key.serviceRecord(), ServiceRecord.getDefaultInstance());
         }

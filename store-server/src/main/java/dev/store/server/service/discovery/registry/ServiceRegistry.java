@@ -13,12 +13,16 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.ServiceRecord;
+import dev.store.server.core.records.FeatureLevelCheck;
+import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
@@ -52,12 +56,14 @@ public final class ServiceRegistry {
     private final Replica replica;
     private final Records records;
     private final ServiceView view;
+    private final FeatureLevelCheck overrideLevel;
     private final CheckOutputThrottle outputs = new CheckOutputThrottle(System::nanoTime);
 
     public ServiceRegistry(Replica replica, Records records, ServiceView view) {
         this.replica = replica;
         this.records = records;
         this.view = view;
+        this.overrideLevel = new FeatureLevelCheck(replica, records, FeatureLevel.APPLICATIONS);
     }
 
     /**
@@ -77,7 +83,9 @@ public final class ServiceRegistry {
 
     /** Registers an instance, replacing any with the same key, and completes with the revision. */
     public CompletableFuture<Long> register(Caller caller, RegisterRequest request) {
-        return register(caller, request, 1);
+        return request.getOverrideDraining()
+                ? overrideLevel.isReached().thenCompose(known -> register(caller, request, 1))
+                : register(caller, request, 1);
     }
 
     /**
@@ -85,7 +93,7 @@ public final class ServiceRegistry {
      */
     private CompletableFuture<Long> register(Caller caller, RegisterRequest request, int number) {
         InstanceKey key = InstanceKey.of(request.getInstance());
-        RegisterCommand command = new RegisterCommand(caller, request, view);
+        RegisterCommand command = new RegisterCommand(caller, request, view, override(caller, key));
         ServiceSnapshot service = view.service(caller.namespace(), key.service());
         if (command.addsInstance() && service != null && service.instances().size() >= Limits.SERVICE_INSTANCES) {
             throw new StoreException(
@@ -136,13 +144,12 @@ public final class ServiceRegistry {
                 .collect(Collectors.toSet()));
     }
 
-    static InstanceRecord record(Caller caller, Instance instance, String registration) {
-        return InstanceRecord.newBuilder()
-                .setInstance(instance)
-                .setRegistration(registration)
-                .setFromAddress(caller.address())
-                .setFromInterface(caller.recordedVia())
-                .build();
+    private OverrideEdit override(Caller caller, InstanceKey key) {
+        return new OverrideEdit(caller, key, view.overrides(), supportsOverrides());
+    }
+
+    private boolean supportsOverrides() {
+        return replica.featureLevel() >= FeatureLevel.APPLICATIONS;
     }
 
     /**
@@ -151,12 +158,22 @@ public final class ServiceRegistry {
      * @param registration removes the instance only if it belongs to this registration; empty matches any
      */
     public CompletableFuture<CommandResult> deregister(Caller caller, InstanceKey key, String registration) {
-        return registration.isEmpty()
-                ? records.commitAndAwaitViews(removal(caller, key, view.find(caller.namespace(), key))
-                        .whenPresent(key.instanceRecord())
-                        .lastAttempt()
-                        .build())
-                : deregister(caller, key, registration, 1);
+        return registration.isEmpty() ? deregisterAny(caller, key, 1) : deregister(caller, key, registration, 1);
+    }
+
+    /** The command fails if the instance is missing, and also if the view has not seen an operator's latest settings. */
+    private CompletableFuture<CommandResult> deregisterAny(Caller caller, InstanceKey key, int number) {
+        LiveInstance live = view.find(caller.namespace(), key);
+        RecordCommand command = removal(caller, key, live).whenPresent(key.instanceRecord());
+        boolean last = number >= (live == null ? 2 : TRIES);
+        if (last) {
+            command.lastAttempt();
+        }
+        return records.commitAndAwaitViews(command.build())
+                .thenCompose(result -> result.getTxn().getSucceeded() || last
+                        ? CompletableFuture.completedFuture(result)
+                        : records.fresh(ReadOptions.getDefaultInstance())
+                                .thenCompose(fresh -> deregisterAny(caller, key, number + 1)));
     }
 
     private CompletableFuture<CommandResult> deregister(
@@ -181,19 +198,13 @@ public final class ServiceRegistry {
                                 .thenCompose(fresh -> deregister(caller, key, registration, number + 1)));
     }
 
-    private static RecordCommand removal(Caller caller, InstanceKey key, @Nullable LiveInstance live) {
+    /** Deletes an instance, and touches the service record so that it has the revision of the removal. */
+    RecordCommand removal(Caller caller, InstanceKey key, @Nullable LiveInstance live) {
         RecordCommand command = RecordCommand.by(caller);
         if (live != null) {
             live.leases().forEach(command::revoke);
         }
-        return removal(command, key);
-    }
-
-    /**
-     * Deletes all records of an instance, and touches the service record so that it has the revision of the removal.
-     */
-    static RecordCommand removal(RecordCommand command, InstanceKey key) {
-        return deleteRecords(command, key).touch(key.serviceRecord());
+        return override(caller, key).remove(deleteRecords(command, key).touch(key.serviceRecord()));
     }
 
     static RecordCommand deleteRecords(RecordCommand command, InstanceKey key) {
@@ -203,6 +214,16 @@ public final class ServiceRegistry {
     }
 
     public CompletableFuture<CommandResult> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
+        boolean byOperator = change.getRef().getRegistration().isEmpty();
+        if (change.getResetWeight() && (change.hasWeight() || !byOperator)) {
+            throw InstanceRequests.invalid("reset_weight", "true", "neither weight nor ref.registration with it");
+        }
+        return byOperator && (change.getDraining() || change.hasWeight())
+                ? overrideLevel.isReached().thenCompose(known -> updateNow(caller, key, change))
+                : updateNow(caller, key, change);
+    }
+
+    private CompletableFuture<CommandResult> updateNow(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
         return attempt(caller, key, live -> {
                     requireRegistration(live, change.getRef().getRegistration());
                     if (change.hasWeight() && change.getWeight() == 0) {
@@ -213,9 +234,11 @@ public final class ServiceRegistry {
                     }
                     Instance changed = changed(live.instance(), change);
                     InstanceRequests.instance(changed);
-                    return Optional.of(RecordCommand.by(caller)
-                            .whenModifiedAt(key.instanceRecord(), live.modRevision())
-                            .put(key.instanceRecord(), record(caller, changed, live.registration()))
+                    OverrideEdit override = override(caller, key);
+                    RecordCommand command =
+                            RecordCommand.by(caller).whenModifiedAt(key.instanceRecord(), live.modRevision());
+                    return Optional.of(override.put(
+                                    command, override.update(change, live.instance(), changed), live.registration())
                             .build());
                 })
                 .thenApply(Optional::orElseThrow);
@@ -225,6 +248,9 @@ public final class ServiceRegistry {
         Instance.Builder changed = present.toBuilder();
         if (change.hasDraining()) {
             changed.setDraining(change.getDraining());
+            if (!change.getDraining()) {
+                changed.removeMetadata(Instances.DRAIN_REASON);
+            }
         }
         if (change.hasWeight()) {
             changed.setWeight(change.getWeight());
@@ -339,8 +365,11 @@ public final class ServiceRegistry {
     }
 
     public CompletableFuture<CommandResult> deleteService(Caller caller, String service) {
-        return records.commitAndAwaitViews(RecordCommand.by(caller)
-                        .whenNoneStartsWith(InstanceKey.instanceRecords(service))
+        RecordCommand command = RecordCommand.by(caller);
+        if (supportsOverrides()) {
+            command.deleteAll(RecordKey.of(RecordKind.OVERRIDE, service));
+        }
+        return records.commitAndAwaitViews(command.whenNoneStartsWith(InstanceKey.instanceRecords(service))
                         .delete(InstanceKey.serviceRecord(service))
                         .build())
                 .thenApply(result -> {

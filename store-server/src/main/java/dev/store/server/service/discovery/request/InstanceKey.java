@@ -26,7 +26,7 @@ public record InstanceKey(String service, String node, String id) implements Com
         return new InstanceKey(ref.getService(), ref.getNode(), ref.getId());
     }
 
-    /** The instance that an INSTANCE, HEARTBEAT or CHECK record belongs to. */
+    /** The instance that an INSTANCE, HEARTBEAT, CHECK or OVERRIDE record belongs to. */
     public static InstanceKey of(ByteString recordKey) {
         List<String> parts = RecordKey.parts(recordKey, 3);
         return new InstanceKey(parts.get(0), parts.get(1), parts.get(2));
@@ -46,6 +46,10 @@ public record InstanceKey(String service, String node, String id) implements Com
 
     public ByteString heartbeatRecord() {
         return RecordKey.of(RecordKind.HEARTBEAT, service, node, id);
+    }
+
+    public ByteString overrideRecord() {
+        return RecordKey.of(RecordKind.OVERRIDE, service, node, id);
     }
 
     /** The key prefix of the instance's check records. */

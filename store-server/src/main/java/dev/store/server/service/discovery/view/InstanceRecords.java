@@ -180,9 +180,12 @@ final class InstanceRecords {
         }
         try {
             InstanceRecord value = InstanceRecord.parseFrom(written.value());
+            InstanceState.Builder state = InstanceState.newBuilder();
+            if (value.hasOverride()) {
+                state.setOverride(value.getOverride());
+            }
             return new Definition(
-                    InstanceState.newBuilder()
-                            .setInstance(value.getInstance())
+                    state.setInstance(value.getInstance())
                             .setCreateRevision(written.createRevision())
                             .setModRevision(written.modRevision())
                             .setRegisteredAtMs(written.createdAtMs())

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * read immutable snapshots of single services, which are published after a whole revision has been applied.
  */
 public final class ServiceView implements RecordView {
-    private static final Set<RecordKind> KINDS =
-            EnumSet.of(RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.SERVICE);
+    private static final Set<RecordKind> KINDS = EnumSet.of(
+            RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.SERVICE, RecordKind.OVERRIDE);
 
     /**
      * When the memory budget is exhausted, a registration may still grow by this much, for example for a longer
@@ -49,6 +49,8 @@ public final class ServiceView implements RecordView {
     private final ServiceHistory history =
             new ServiceHistory(Runtime.getRuntime().maxMemory() / 64);
     private long heldBytes;
+    private volatile OverrideTable overrides = new OverrideTable();
+    private OverrideTable loadingOverrides = overrides;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
     private volatile Map<String, Published> published = new ConcurrentHashMap<>();
@@ -143,6 +145,10 @@ public final class ServiceView implements RecordView {
                         .toList();
     }
 
+    public OverrideTable overrides() {
+        return overrides;
+    }
+
     /** The recent versions of services. */
     public ServiceHistory history() {
         return history;
@@ -229,17 +235,23 @@ public final class ServiceView implements RecordView {
         // A reload needs the memory.
         clearCache();
         history.clear();
+        loadingOverrides = new OverrideTable();
         loading = new HashMap<>();
     }
 
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
-        records(loading, namespace, key).apply(kind, key, present, present.modRevision(), 0);
+        if (kind == RecordKind.OVERRIDE) {
+            loadingOverrides.apply(namespace, key, present);
+        } else {
+            records(loading, namespace, key).apply(kind, key, present, present.modRevision(), 0);
+        }
     }
 
     @Override
     public void loaded(long revision) {
         records = loading;
+        overrides = loadingOverrides;
         loading = new HashMap<>();
         heldBytes = 0;
         Map<String, Published> fresh = new ConcurrentHashMap<>();
@@ -258,7 +270,7 @@ public final class ServiceView implements RecordView {
                     });
             fresh.put(namespace, visible);
         });
-        memory.setHeldBytes(heldBytes);
+        memory.setHeldBytes(heldBytes + overrides.sizeBytes());
         published = fresh;
         listeners.forEach(ServiceDirectory.ChangeListener::replaced);
     }
@@ -267,6 +279,10 @@ public final class ServiceView implements RecordView {
     public void apply(long revision, List<RecordChange> changes) {
         Map<String, List<RecordChange>> byNamespace = new HashMap<>();
         for (RecordChange change : changes) {
+            if (change.kind() == RecordKind.OVERRIDE) {
+                overrides.apply(change.namespace(), change.key(), change.current());
+                continue;
+            }
             ServiceRecords service = records(records, change.namespace(), change.key());
             heldBytes -= service.sizeBytes();
             service.apply(change.kind(), change.key(), change.current(), revision, change.atMs());
@@ -276,6 +292,7 @@ public final class ServiceView implements RecordView {
                     .add(change);
         }
         byNamespace.forEach((namespace, some) -> publish(namespace, some, revision));
+        memory.setHeldBytes(heldBytes + overrides.sizeBytes());
     }
 
     private void publish(String namespace, List<RecordChange> changes, long revision) {
@@ -305,7 +322,6 @@ public final class ServiceView implements RecordView {
                 publish(namespace, visible, service, keys, revision);
             }
         });
-        memory.setHeldBytes(heldBytes);
         listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
     }
 
