@@ -94,6 +94,16 @@ final class CacheWriter {
         return !waiting.isEmpty();
     }
 
+    /** Replaces all cached entries of a subscription, and returns when they are written. */
+    void replace(ConfigSubscription subscription, Map<ConfigName, ConfigVersion> versions) {
+        waiting.putAll(versions);
+        while (!waiting.isEmpty()) {
+            writeFirst();
+        }
+        sweep(name -> CacheMarkers.follows(subscription, name) && !versions.containsKey(name));
+        complete(subscription);
+    }
+
     /** Writes a batch of pending files. Returns true if more are pending. */
     boolean writeSome() {
         for (int i = 0; i < BATCH_SIZE && !waiting.isEmpty(); i++) {

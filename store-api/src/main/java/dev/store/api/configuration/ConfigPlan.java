@@ -1,5 +1,6 @@
 package dev.store.api.configuration;
 
+import dev.store.api.Internal;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -62,6 +63,16 @@ public final class ConfigPlan {
     /** Sets how long to wait for a member before starting from the cache. The default is 3 s. */
     public ConfigPlan cacheAfter(Duration timeout) {
         return new ConfigPlan(calls, subscription, cache, timeout);
+    }
+
+    /**
+     * Starts a subscription whose versions are acknowledged and cached only when the caller accepts them.
+     *
+     * @param onChange called when a snapshot has become outdated; must not block
+     */
+    @Internal
+    public StagedConfig stage(Runnable onChange) {
+        return new StagedConfig(this, onChange);
     }
 
     /** Starts the subscription. */

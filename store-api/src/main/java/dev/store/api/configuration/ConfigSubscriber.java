@@ -32,7 +32,6 @@ public final class ConfigSubscriber implements AutoCloseable {
      */
     private static final int MAX_WAITING = 256;
 
-    private static final int MAX_FAILURE_CHARACTERS = 1_000;
     /** Allowance for the envelope of the subscription request. */
     private static final int HEAD_BYTES = 64;
 
@@ -40,6 +39,10 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final ConfigSubscription subscription;
     private final ConfigListener listener;
     private final @Nullable CacheWriter files;
+
+    /** Whether a {@link StagedConfig} decides what is acknowledged and cached. */
+    private final boolean staged;
+
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
     /** The tasks, which run one at a time and without the lock. The task that calls onClosed is the last one. */
@@ -79,6 +82,9 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final Set<ConfigName> acknowledged = new HashSet<>();
     /** Whether a member has ever sent a complete snapshot. */
     private boolean resumes;
+    /** Whether the current stream has sent its snapshot. A member may refuse an earlier acknowledgement. */
+    private boolean streamInStep;
+
     /** Whether entries that the cluster no longer has were removed from the cache. */
     private boolean swept;
 
@@ -87,6 +93,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.calls = calls;
         this.subscription = subscription;
         this.listener = listener;
+        this.staged = listener instanceof StagedConfig.Receiver;
         this.files = cache == null
                 ? null
                 : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
@@ -225,6 +232,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             before.cancel();
         }
         acknowledged.clear();
+        streamInStep = false;
         Calls.Stream<ConfigSubscribeRequest> opened = calls.subscribe(
                 ConfigGrpc.getSubscribeMethod(),
                 ConfigSubscribeRequest.newBuilder().setStart(start).build(),
@@ -363,8 +371,10 @@ public final class ConfigSubscriber implements AutoCloseable {
                 delivered.put(version.name(), version);
             }
             String failure = notifyChange(new ConfigChange(version, before, ConfigChange.kind(change.getKind())));
-            keep(version, failure);
-            acknowledge(version, failure);
+            if (!staged) {
+                keep(version, failure);
+                acknowledge(version, failure);
+            }
         }
         if (message.getInStep()) {
             inStep();
@@ -382,8 +392,17 @@ public final class ConfigSubscriber implements AutoCloseable {
                             .build(),
                     false);
             String failure = notifyChange(new ConfigChange(gone, version, ConfigChange.Kind.NEXT));
-            keep(gone, failure);
+            if (!staged) {
+                keep(gone, failure);
+            }
         });
+        resumes = true;
+        streamInStep = true;
+        if (staged) {
+            notice(listener::onInStep);
+            begun.complete(null);
+            return;
+        }
         if (!swept && files != null) {
             swept = true;
             files.sweep(name -> follows(name) && !delivered.containsKey(name));
@@ -395,7 +414,6 @@ public final class ConfigSubscriber implements AutoCloseable {
                 acknowledge(version, failed.getOrDefault(name, ""));
             }
         });
-        resumes = true;
         begun.complete(null);
         notice(listener::onInStep);
         enqueue(this::writeFiles);
@@ -414,8 +432,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             listener.onChange(change);
             return "";
         } catch (RuntimeException | Error e) {
-            String text = e.toString().replaceAll("[\\p{Cntrl}\\x80-\\x9f]", " ");
-            return text.length() > MAX_FAILURE_CHARACTERS ? text.substring(0, MAX_FAILURE_CHARACTERS) : text;
+            return FailureText.of(e.toString());
         } finally {
             // Clear the interrupt flag, which would otherwise close the next cache file while it is being written.
             boolean unused = Thread.interrupted();
@@ -446,6 +463,20 @@ public final class ConfigSubscriber implements AutoCloseable {
                             .setVersion(version.number())
                             .setFailure(failure))
                     .build());
+        }
+    }
+
+    /** Reports the outcome of a staged version, if the member can take it now. Runs on the listener's thread. */
+    void report(ConfigVersion version, String failure) {
+        if (streamInStep && delivered.containsKey(version.name())) {
+            acknowledge(version, failure);
+        }
+    }
+
+    /** Makes these staged versions the content of the cache. Runs on the listener's thread. */
+    void save(Map<ConfigName, ConfigVersion> versions) {
+        if (files != null) {
+            files.replace(subscription, versions);
         }
     }
 
