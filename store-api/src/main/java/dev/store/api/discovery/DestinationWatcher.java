@@ -91,6 +91,7 @@ final class DestinationWatcher implements AutoCloseable {
 
     DestinationWatcher start() {
         follow(Set.of(service));
+        policies.cacheIn(services.policyFile(service));
         policies.start();
         return this;
     }

@@ -72,6 +72,13 @@ final class PolicyWatch implements AutoCloseable {
     @GuardedBy("this")
     private boolean snapshotComplete;
 
+    @GuardedBy("this")
+    private @Nullable ServiceCacheFile file;
+
+    /** The policy that the file has; null if it has none. */
+    @GuardedBy("this")
+    private @Nullable TrafficPolicy saved;
+
     /**
      * Creates the watch.
      *
@@ -81,6 +88,27 @@ final class PolicyWatch implements AutoCloseable {
         this.calls = calls;
         this.service = service;
         this.listener = listener;
+    }
+
+    /** Saves each policy in a file, and begins with the saved one. Call it before {@link #start}. */
+    synchronized void cacheIn(@Nullable ServiceCacheFile cache) {
+        file = cache;
+        saved = cache == null ? null : cache.read(TrafficPolicy.parser());
+        if (saved != null) {
+            deliver(saved);
+        }
+    }
+
+    @GuardedBy("this")
+    private void deliver(TrafficPolicy policy) {
+        if (file != null && !policy.equals(saved)) {
+            saved = policy;
+            file.writeLater(policy);
+        }
+        if (!policy.equals(delivered)) {
+            delivered = policy;
+            listener.accept(policy);
+        }
     }
 
     PolicyWatch start() {
@@ -147,10 +175,7 @@ final class PolicyWatch implements AutoCloseable {
         if (snapshotComplete && reached >= revision) {
             revision = reached;
             deliveredChecksum = receivedChecksum;
-            if (!received.equals(delivered)) {
-                delivered = received;
-                listener.accept(received);
-            }
+            deliver(received);
         }
         if (snapshotComplete) {
             known.complete(null);
@@ -172,6 +197,12 @@ final class PolicyWatch implements AutoCloseable {
                 };
         cancelRetry = calls.after(pause, this::open);
         if (code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) {
+            if (revision == 0) {
+                // No member will confirm or replace a saved policy.
+                deliver(TrafficPolicy.getDefaultInstance());
+            }
+            known.complete(null);
+        } else if (saved != null) {
             known.complete(null);
         }
     }

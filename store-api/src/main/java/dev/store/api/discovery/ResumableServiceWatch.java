@@ -296,6 +296,7 @@ final class ResumableServiceWatch implements ServiceWatch {
             fromCache = true;
             revision = saved.getRevision();
             dirty.addAll(applyTo(services, saved));
+            dirty.add(request.getService());
         }
         deliver();
     }

@@ -104,7 +104,8 @@ public final class ServiceBalancer implements AutoCloseable {
         return pick(call, "");
     }
 
-    private Pick pick(DescribedCall call, String key) {
+    /** Like {@link #pick(DescribedCall)}, with a hash key. Unless it is empty, it overrides the policy's hash header. */
+    public Pick pick(DescribedCall call, String key) {
         View known = known();
         begin(known);
         try {

@@ -1,6 +1,8 @@
 package dev.store.api.discovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesResponse;
@@ -18,8 +20,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The on-disk cache of a service's last known state, which lets a client start while the whole cluster is down. The
- * file is replaced atomically. A torn, corrupt or foreign file is ignored.
+ * The on-disk cache of a service's last known state or traffic policy, which lets a client start while the whole
+ * cluster is down. The file is replaced atomically. A torn, corrupt or foreign file is ignored.
  */
 final class ServiceCacheFile {
     private static final int MAGIC = 0x53745376;
@@ -29,17 +31,30 @@ final class ServiceCacheFile {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Path file;
-    private @Nullable WatchServicesResponse next;
+    private @Nullable MessageLite next;
     private boolean writing;
 
     ServiceCacheFile(Path directory, String namespace, String service) {
+        this(directory, namespace, service, ".services");
+    }
+
+    private ServiceCacheFile(Path directory, String namespace, String service, String suffix) {
         // Both names are valid in file names, except for ':' on some systems.
         String name = (namespace.isEmpty() ? "default" : namespace) + "." + service.replace(':', '%');
-        this.file = directory.resolve(name + ".services");
+        this.file = directory.resolve(name + suffix);
+    }
+
+    /** Returns the file for the traffic policy of a service. */
+    static ServiceCacheFile ofPolicy(Path directory, String namespace, String service) {
+        return new ServiceCacheFile(directory, namespace, service, ".policy");
     }
 
     @Nullable
     WatchServicesResponse read() {
+        return read(WatchServicesResponse.parser());
+    }
+
+    <T> @Nullable T read(Parser<T> parser) {
         try {
             if (!Files.isRegularFile(file) || Files.size(file) > MOST_BYTES) {
                 return null;
@@ -51,7 +66,7 @@ final class ServiceCacheFile {
             long expected = bytes.getLong();
             CRC32C sum = new CRC32C();
             sum.update(bytes.duplicate());
-            return sum.getValue() == expected ? WatchServicesResponse.parseFrom(bytes) : null;
+            return sum.getValue() == expected ? parser.parseFrom(bytes) : null;
         } catch (InvalidProtocolBufferException e) {
             return null;
         } catch (IOException e) {
@@ -74,16 +89,10 @@ final class ServiceCacheFile {
                     .setPolicy(policy)
                     .setLastChangeRevision(state.lastChangeRevision()));
         }
-        synchronized (this) {
-            next = content.build();
-            if (writing) {
-                return;
-            }
-            writing = true;
+        Thread writer = writeLater(content.build());
+        if (writer == null) {
+            return;
         }
-        Thread writer = new Thread(this::writeAll, "store-last-known");
-        writer.setDaemon(true);
-        writer.start();
         try {
             writer.join(TIMEOUT.toMillis());
         } catch (InterruptedException e) {
@@ -91,9 +100,22 @@ final class ServiceCacheFile {
         }
     }
 
+    /** Writes in the background, in the order of the calls. Returns the writing thread if this call has started one. */
+    synchronized @Nullable Thread writeLater(MessageLite content) {
+        next = content;
+        if (writing) {
+            return null;
+        }
+        writing = true;
+        Thread writer = new Thread(this::writeAll, "store-last-known");
+        writer.setDaemon(true);
+        writer.start();
+        return writer;
+    }
+
     private void writeAll() {
         while (true) {
-            WatchServicesResponse content;
+            MessageLite content;
             synchronized (this) {
                 content = next;
                 next = null;
@@ -102,11 +124,11 @@ final class ServiceCacheFile {
             if (content == null) {
                 return;
             }
-            write(content);
+            replaceFile(content);
         }
     }
 
-    private void write(WatchServicesResponse content) {
+    private void replaceFile(MessageLite content) {
         byte[] message = content.toByteArray();
         CRC32C sum = new CRC32C();
         sum.update(message);

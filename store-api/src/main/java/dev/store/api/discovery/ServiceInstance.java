@@ -128,7 +128,7 @@ public final class ServiceInstance {
      * Whether a check has been critical ever since registration. Such an instance is not called, even in a protected
      * service.
      */
-    boolean starting() {
+    public boolean starting() {
         return state.getChecksList().stream().anyMatch(CheckState::getNeverWell);
     }
 

@@ -359,6 +359,11 @@ public final class ServicesClient {
                 .start();
     }
 
+    @Nullable
+    ServiceCacheFile policyFile(String service) {
+        return lastKnown == null ? null : ServiceCacheFile.ofPolicy(lastKnown, calls.namespace(), service);
+    }
+
     /** Watches all services of the namespace with all their instances. */
     public ServiceWatch watchAll(ServiceListener listener) {
         return new ResumableServiceWatch(
