@@ -4,10 +4,12 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.locks.LockClient;
 import dev.store.spring.config.ConfigRefresher;
 import dev.store.spring.config.FollowedEntries;
+import dev.store.spring.config.RefresherConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -17,11 +19,13 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Auto-configures the Store client, the lock client, the health indicator and the configuration refresh. */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
 @ConditionalOnProperty(name = "store.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(StoreProperties.class)
+@Import(RefresherConfiguration.class)
 class StoreAutoConfiguration {
     /** Reuses the client that imported the configuration, if there is one. */
     @Bean
@@ -52,6 +56,17 @@ class StoreAutoConfiguration {
         @ConditionalOnEnabledHealthIndicator("store")
         HealthIndicator storeHealthIndicator(StoreClient client) {
             return new StoreHealthIndicator(client);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = Boot3HealthIndicator.TYPE)
+    static class Boot3Health {
+        @Bean
+        @ConditionalOnMissingBean(name = "storeHealthIndicator")
+        @ConditionalOnExpression("${management.health.store.enabled:${management.health.defaults.enabled:true}}")
+        Boot3HealthIndicator storeHealthIndicator(StoreClient client) {
+            return new Boot3HealthIndicator(client);
         }
     }
 }

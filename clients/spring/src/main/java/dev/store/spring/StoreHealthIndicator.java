@@ -1,25 +1,22 @@
 package dev.store.spring;
 
-import dev.store.api.client.MemberList;
 import dev.store.api.client.StoreClient;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** An actuator health indicator that is up while the cluster responds and has a leader. */
-final class StoreHealthIndicator extends AbstractHealthIndicator {
-    private final StoreClient client;
+/**
+ * The actuator's health indicator. It is always up, and shows an outage of Store only in its details: the application works
+ * without the cluster, and a failing probe would remove all its instances at once.
+ */
+final class StoreHealthIndicator implements HealthIndicator {
+    private final ClusterProbe probe;
 
     StoreHealthIndicator(StoreClient client) {
-        super("Store does not respond");
-        this.client = client;
+        this.probe = new ClusterProbe(client);
     }
 
     @Override
-    protected void doHealthCheck(Health.Builder health) {
-        MemberList members = client.cluster().members().join();
-        String leader = members.leader().map(MemberList.Item::name).orElse("");
-        (leader.isEmpty() ? health.down() : health.up())
-                .withDetail("leader", leader)
-                .withDetail("members", members.members().size());
+    public Health health() {
+        return Health.up().withDetails(probe.details().join()).build();
     }
 }

@@ -62,7 +62,11 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             return;
         }
         try {
-            Set<String> keys = refresher.refresh();
+            if (entries.acceptIfUnchanged()) {
+                return;
+            }
+            Set<String> keys =
+                    refresher instanceof AtomicRefresher ? refresher.refresh() : entries.attempt(refresher::refresh);
             LOG.info("configuration has changed: {}", keys);
             ImmutableProperties.missed(running, keys)
                     .forEach((bean, missed) -> LOG.warn(
@@ -72,7 +76,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                             missed));
         } catch (RuntimeException e) {
             if (running.isActive()) {
-                LOG.error("cannot apply the changed configuration; the application keeps running", e);
+                LOG.error("rejected the changed configuration; the application keeps its previous values", e);
             }
         }
     }

@@ -3,16 +3,10 @@ package dev.store.spring.config;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
-import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
-import org.springframework.boot.bootstrap.DefaultBootstrapContext;
-import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -24,54 +18,44 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * into a copy of the environment, while {@link PreviewResolver} skips all remote imports. That happens only if the application has
  * a {@code store:} import, and only once: a refresh keeps the result.
  */
-final class EnabledPreview implements EnvironmentPostProcessor, Ordered {
+final class EnabledPreview {
     private static final Logger LOG = LoggerFactory.getLogger(EnabledPreview.class);
     private static final String PROPERTY = "store.enabled";
-
-    private final ConfigurableBootstrapContext bootstrap;
 
     /** The value in the local configuration, if it has one. */
     private record Result(Optional<Boolean> enabled) {}
 
-    EnabledPreview(ConfigurableBootstrapContext bootstrap) {
-        this.bootstrap = bootstrap;
-    }
+    private EnabledPreview() {}
 
     /** Returns whether Store is enabled. A value from another remote import counts only if the local configuration has none. */
     static boolean isEnabled(ConfigDataLocationResolverContext context) {
-        Result result = context.getBootstrapContext().getOrElse(Result.class, null);
-        return (result == null ? Optional.<Boolean>empty() : result.enabled())
+        Bootstrap bootstrap = Bootstrap.of(context);
+        return (bootstrap.has(Result.class) ? bootstrap.get(Result.class).enabled() : Optional.<Boolean>empty())
                 .or(() -> bind(context.getBinder()))
                 .orElse(true);
     }
 
     /** Returns whether the context belongs to a preview. */
     static boolean isPreview(ConfigDataLocationResolverContext context) {
-        return context.getBootstrapContext().isRegistered(EnabledPreview.class);
+        return Bootstrap.of(context).has(EnabledPreview.class);
     }
 
-    @Override
-    public int getOrder() {
-        return ConfigDataEnvironmentPostProcessor.ORDER - 1;
+    /** Prepares a preview, which runs when its result is first needed. */
+    static void register(Bootstrap bootstrap, ConfigurableEnvironment environment, SpringApplication application) {
+        bootstrap.register(Result.class, () -> preview(environment, application));
     }
 
-    @Override
-    public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
-        bootstrap.registerIfAbsent(Result.class, unused -> preview(environment, application));
-    }
-
-    private Result preview(ConfigurableEnvironment environment, SpringApplication application) {
+    private static Result preview(ConfigurableEnvironment environment, SpringApplication application) {
         ConfigurableEnvironment copy = new AbstractEnvironment() {};
         environment.getPropertySources().stream()
                 .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
                 .forEach(copy.getPropertySources()::addLast);
         copy.setActiveProfiles(environment.getActiveProfiles());
         copy.setDefaultProfiles(environment.getDefaultProfiles());
-        DefaultBootstrapContext marked = new DefaultBootstrapContext();
-        marked.register(EnabledPreview.class, InstanceSupplier.of(this));
+        Bootstrap marked = Bootstrap.create();
+        marked.register(EnabledPreview.class, EnabledPreview::new);
         try {
-            ConfigDataEnvironmentPostProcessor.applyTo(
-                    copy, application.getResourceLoader(), marked, application.getAdditionalProfiles());
+            marked.loadConfigData(copy, application);
         } catch (RuntimeException e) {
             // The files may need a value from a remote import. If they are invalid, the real pass reports that.
             LOG.trace("cannot load the local configuration without its remote imports", e);

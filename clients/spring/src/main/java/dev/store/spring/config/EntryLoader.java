@@ -5,14 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
@@ -24,15 +21,11 @@ final class EntryLoader implements ConfigDataLoader<EntryResource> {
         if (resource.equals(EntryResource.NONE)) {
             return ConfigData.EMPTY;
         }
-        FollowedEntries entries =
-                Objects.requireNonNull(context.getBootstrapContext().get(FollowedEntries.class));
+        FollowedEntries entries = Bootstrap.of(context).get(FollowedEntries.class);
         List<PropertySource<?>> sources = new ArrayList<>();
         for (EntryContent content : entries.read(resource)) {
             sources.addAll(parse(content));
         }
-        // A refresh replaces property sources but never removes one, so the values of a deleted entry would stay.
-        List<String> names = sources.stream().map(PropertySource::getName).toList();
-        entries.vanishedSources(resource, names).forEach(name -> sources.add(0, new MapPropertySource(name, Map.of())));
         return resource.kind() == EntryResource.Kind.PROFILE_VARIANTS
                 ? new ConfigData(sources, ConfigData.Option.PROFILE_SPECIFIC)
                 : new ConfigData(sources);
@@ -42,8 +35,8 @@ final class EntryLoader implements ConfigDataLoader<EntryResource> {
         String name = "store:" + content.name();
         return switch (content.format()) {
             case PROPERTIES -> new PropertiesPropertySourceLoader().load(name, bytes(name, toAscii(content.text())));
-            // JSON is YAML too.
-            case YAML, JSON -> new YamlPropertySourceLoader().load(name, bytes(name, content.text()));
+            case JSON -> new YamlPropertySourceLoader().load(name, bytes(name, JsonAsYaml.of(content.text())));
+            case YAML -> new YamlPropertySourceLoader().load(name, bytes(name, content.text()));
             case TEXT, TOML, XML ->
                 throw new IllegalStateException("format of " + content.name() + ": " + content.format()
                         + " (expected: YAML, JSON, PROPERTIES or well-formed TOML)");

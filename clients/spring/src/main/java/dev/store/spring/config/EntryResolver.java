@@ -9,19 +9,17 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
-import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
-import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
 /**
@@ -44,9 +42,6 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     /** A file name, with optional hints for format and encoding. They have no effect, because an entry has a type and is UTF-8. */
     private static final Pattern RELATIVE = Pattern.compile("(?:\\./)?([^/:\\[]*)(\\[.*])?");
 
-    /** One instance, so that the bootstrap context calls it once however many imports add it. */
-    private static final ApplicationListener<BootstrapContextClosedEvent> KEEP_BOOTSTRAP = EntryResolver::keepBootstrap;
-
     @Override
     public int getOrder() {
         // Before the resolver for files, which accepts every location.
@@ -63,7 +58,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     @Override
     public List<EntryResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        context.getBootstrapContext().addCloseListener(KEEP_BOOTSTRAP);
+        keep(Bootstrap.of(context));
         if (!EnabledPreview.isEnabled(context)) {
             return List.of(EntryResource.NONE);
         }
@@ -151,17 +146,17 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     /** Registers the client and subscriptions that all imports share, at startup and in later refreshes. */
     private static void share(ConfigDataLocationResolverContext context) {
-        ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
-        if (bootstrap.isRegistered(FollowedEntries.class)) {
+        Bootstrap bootstrap = Bootstrap.of(context);
+        if (bootstrap.has(FollowedEntries.class)) {
             return;
         }
         Binder binder = context.getBinder();
-        bootstrap.register(FollowedEntries.class, InstanceSupplier.from(() -> {
-            StoreProperties store = binder.bindOrCreate("store", StoreProperties.class);
-            ConfigProperties settings = settings(binder);
-            return new FollowedEntries(store.connect(), store.namespace(), settings, identity(binder, store, settings));
-        }));
-        bootstrap.addCloseListener(EntryResolver::promote);
+        StoreProperties store = binder.bindOrCreate("store", StoreProperties.class);
+        ConfigProperties settings = settings(binder);
+        FollowedEntries entries =
+                new FollowedEntries(store.connect(), store.namespace(), settings, identity(binder, store, settings));
+        bootstrap.register(FollowedEntries.class, () -> entries);
+        bootstrap.onClose(application -> promote(bootstrap, application));
     }
 
     private static Identity identity(Binder binder, StoreProperties store, ConfigProperties settings) {
@@ -184,18 +179,34 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         }
     }
 
-    private static void promote(BootstrapContextClosedEvent event) {
-        var beans = event.getApplicationContext().getBeanFactory();
-        beans.registerSingleton(
-                "storeFollowedEntries",
-                Objects.requireNonNull(event.getBootstrapContext().get(FollowedEntries.class)));
+    private static void promote(Bootstrap bootstrap, ConfigurableApplicationContext application) {
+        FollowedEntries entries = bootstrap.get(FollowedEntries.class);
+        var beans = application.getBeanFactory();
+        beans.registerSingleton("storeFollowedEntries", entries);
+        ((DefaultSingletonBeanRegistry) beans).registerDisposableBean("storeFollowedEntries", entries::close);
+        if (bootstrap.has(EnvironmentLoader.class)) {
+            beans.registerSingleton("storeEnvironmentLoader", bootstrap.get(EnvironmentLoader.class));
+        }
+        // This listener has the lowest precedence, so the beans in refresh scope have been created too.
+        application.addApplicationListener(event -> {
+            if (event instanceof ContextRefreshedEvent refreshed
+                    && application.equals(refreshed.getApplicationContext())) {
+                entries.accept();
+            }
+        });
     }
 
     /** Lets a refresh of the configuration reuse the subscriptions, and the decision whether Store is enabled. */
-    private static void keepBootstrap(BootstrapContextClosedEvent event) {
-        var beans = event.getApplicationContext().getBeanFactory();
-        if (beans.getBeanNamesForType(ConfigurableBootstrapContext.class, true, false).length == 0) {
-            beans.registerSingleton("storeBootstrapContext", event.getBootstrapContext());
+    private static void keep(Bootstrap bootstrap) {
+        if (bootstrap.has(Bootstrap.class)) {
+            return;
         }
+        bootstrap.register(Bootstrap.class, () -> bootstrap);
+        bootstrap.onClose(application -> {
+            var beans = application.getBeanFactory();
+            if (beans.getBeanNamesForType(Bootstrap.TYPE, true, false).length == 0) {
+                beans.registerSingleton("storeBootstrapContext", bootstrap.context());
+            }
+        });
     }
 }

@@ -1,51 +1,54 @@
 package dev.store.spring.config;
 
 import dev.store.api.client.StoreClient;
-import dev.store.api.configuration.ConfigChange;
-import dev.store.api.configuration.ConfigListener;
-import dev.store.api.configuration.ConfigPlan;
+import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Identity;
-import dev.store.api.configuration.LiveConfig;
+import dev.store.api.configuration.StagedConfig;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.core.NestedExceptionUtils;
 
-/** The subscriptions to the application's imported entries, which stay open while it runs. Thread-safe. */
+/**
+ * The application's imported entries: the versions that it runs, and the subscriptions that deliver newer ones. A version is
+ * acknowledged and cached only after a start or a refresh has succeeded with it. Thread-safe.
+ */
 public final class FollowedEntries implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FollowedEntries.class);
-    private static final Duration CACHE_AFTER = Duration.ofSeconds(3);
+    private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
 
     private final StoreClient client;
-    private final ConfigProperties settings;
-    private final Identity identity;
     private final @Nullable CacheDirectory cache;
-    private final ResolvedEntries resolved;
-    private final Map<List<String>, LiveConfig> followed = new ConcurrentHashMap<>();
-
-    /** The names of all property sources that each resource has ever had. */
-    private final Map<List<String>, Set<String>> sourceNames = new ConcurrentHashMap<>();
-
-    private volatile boolean changed;
+    private final Subscriptions subscriptions;
+    private final Placeholders placeholders;
+    private final AtomicLong changes = new AtomicLong();
+    private final AtomicBoolean retryPlanned = new AtomicBoolean();
     private volatile Runnable listener = () -> {};
+
+    /** The versions that the application runs. Guarded by this. */
+    private EntryVersions accepted = new EntryVersions(0, List.of());
+
+    /** The versions that Spring reads. They differ from accepted only during the start or a refresh. Guarded by this. */
+    private EntryVersions current = new EntryVersions(0, List.of());
 
     FollowedEntries(StoreClient client, String namespace, ConfigProperties settings, Identity identity) {
         this.client = client;
-        this.settings = settings;
-        this.identity = identity;
         String directory = settings.cache();
         this.cache =
                 directory == null || directory.isEmpty() ? null : new CacheDirectory(Path.of(directory), namespace);
-        this.resolved = new ResolvedEntries(client, identity, cache, this::reportChange);
+        this.subscriptions = new Subscriptions(client, settings, identity, cache, this::reportChange);
+        this.placeholders = new Placeholders(client, identity, subscriptions, cache);
     }
 
     /** The client that reads the entries. */
@@ -55,7 +58,7 @@ public final class FollowedEntries implements AutoCloseable {
 
     /** Whether an entry has changed since it was first read. */
     boolean haveChanged() {
-        return changed;
+        return changes.get() > 0;
     }
 
     /** Sets the listener for future changes. It must not block. */
@@ -69,27 +72,24 @@ public final class FollowedEntries implements AutoCloseable {
      * @throws StoreException if a required import gets no response in time, or if a placeholder cannot be resolved
      * @throws ConfigDataResourceNotFoundException if an entry or a group that must exist does not
      */
-    List<EntryContent> read(EntryResource resource) {
-        boolean first = !followed.containsKey(resource.entries());
-        LiveConfig live = followed.computeIfAbsent(resource.entries(), entries -> follow(resource));
+    synchronized List<EntryContent> read(EntryResource resource) {
+        StagedConfig.Snapshot snapshot = current.read(subscriptions.ofImport(resource));
         List<EntryContent> contents = new ArrayList<>();
         for (String entry : resource.entries()) {
-            live.version(entry).ifPresent(version -> contents.add(resolved.content(version)));
+            ConfigVersion version = snapshot.version(entry).orElse(null);
+            if (version != null) {
+                contents.add(placeholders.content(version, current, accepted.contents.isEmpty()));
+            }
         }
+        boolean first = snapshot.confirmed() && !accepted.contents.containsKey(resource);
         boolean missing = contents.isEmpty()
                 && !resource.optional()
                 && (resource.kind() == EntryResource.Kind.ENTRY || (first && isUnknownGroup(resource)));
         if (missing) {
             throw new ConfigDataResourceNotFoundException(resource);
         }
+        current.contents.put(resource, contents);
         return contents;
-    }
-
-    /** Returns the names of the property sources that a resource had earlier, and no longer has. */
-    List<String> vanishedSources(EntryResource resource, List<String> current) {
-        Set<String> all = sourceNames.computeIfAbsent(resource.entries(), entries -> ConcurrentHashMap.newKeySet());
-        all.addAll(current);
-        return all.stream().filter(name -> !current.contains(name)).toList();
     }
 
     /** A misspelled group stops the start, as an unknown label does with a Config Server. */
@@ -98,77 +98,99 @@ public final class FollowedEntries implements AutoCloseable {
                 || resource.group().equals(EntryResolver.DEFAULT_GROUP)) {
             return false;
         }
-        // The list fails if the application may read only its own entries, or has started from its cache.
+        // The list fails if the application may read only its own entries.
         return client.config()
                 .list(resource.group())
                 .handle((entries, failure) -> failure == null && entries.isEmpty())
                 .join();
     }
 
-    private LiveConfig follow(EntryResource resource) {
-        ConfigPlan plan = client.config().follow().as(identity);
-        for (String entry : resource.entries()) {
-            plan = plan.entry(entry);
-        }
-        Duration timeout = settings.patience();
-        boolean mayBeEmpty = resource.optional();
-        if (cache != null) {
-            mayBeEmpty |= cache.wasEmptyInEarlierRelease(resource);
-            Duration half = timeout.dividedBy(2);
-            plan = plan.cachedIn(cache.of(resource)).cacheAfter(half.compareTo(CACHE_AFTER) < 0 ? half : CACHE_AFTER);
-        }
+    /** Accepts the newest versions if their content is what the application runs, so that they need no refresh. */
+    synchronized boolean acceptIfUnchanged() {
+        begin();
         try {
-            LiveConfig live = mayBeEmpty ? plan.open() : plan.open(timeout);
-            // Entries that arrive after the timeout are ordinary changes.
-            live.await(timeout);
-            live.onChange(new Changes());
-            return live;
-        } catch (StoreException e) {
-            throw e.code() == ErrorCode.DEADLINE_EXCEEDED ? unreachable(e) : e;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while " + resource + " was read", e);
-        }
-    }
-
-    private StoreException unreachable(StoreException timeout) {
-        return new StoreException(
-                timeout.code(),
-                "cannot import the configuration from Store: no response from " + String.join(",", client.endpoints())
-                        + " within " + settings.patience().toMillis() + " ms. Start the cluster, or check"
-                        + " store.endpoints and store.ca; store.config.patience sets how long to wait. To start without"
-                        + " a cluster, set store.enabled=false, import \"optional:store:\", or set store.config.cache,"
-                        + " which works once the application has started with a cluster."
-                        + " In a test, use @AutoConfigureStore from store-testing.",
-                timeout.details(),
-                timeout);
-    }
-
-    private final class Changes implements ConfigListener {
-        @Override
-        public void onChange(ConfigChange change) {
-            if (change.version().deleted()) {
-                resolved.remove(change.name().toString());
+            accepted.contents.keySet().forEach(this::read);
+            boolean unchanged = current.contents.equals(accepted.contents);
+            if (unchanged) {
+                accept();
             }
-            resolved.planCheck(0);
-            reportChange();
+            return unchanged;
+        } catch (StoreException | ConfigDataResourceNotFoundException e) {
+            // The refresh reports this, unless the import has been removed.
+            return false;
+        } finally {
+            current = accepted;
         }
+    }
 
-        @Override
-        public void onCacheFailure(RuntimeException cause) {
-            LOG.warn("cannot update store.config.cache", cause);
+    /** Runs a refresh on the newest versions. Accepts them if it returns, and rejects them if it throws. */
+    synchronized Set<String> attempt(Supplier<Set<String>> refresh) {
+        begin();
+        try {
+            Set<String> keys = refresh.get();
+            if (current.contents.isEmpty()) {
+                // Spring Cloud's legacy refresher reads the entries in a second application.
+                accepted.contents.keySet().forEach(this::read);
+            }
+            accept();
+            return keys;
+        } catch (RuntimeException e) {
+            reject(e);
+            throw e;
+        } finally {
+            current = accepted;
+        }
+    }
+
+    private void begin() {
+        current = new EntryVersions(changes.get(), subscriptions.all());
+        if (changes.get() == accepted.changes && !accepted.provisional) {
+            // A refresh for another reason must not need the cluster.
+            current.resolved.putAll(accepted.resolved);
+        }
+    }
+
+    /** Notes that the application runs the versions that it has read. */
+    synchronized void accept() {
+        accepted = current;
+        subscriptions.retain(accepted::uses);
+        accepted.accept(cache);
+        if (accepted.provisional) {
+            retryLater();
+        }
+    }
+
+    private void reject(RuntimeException failure) {
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+        String text = Objects.toString(failure.getMessage(), "");
+        boolean namesCause = cause.getMessage() != null && !text.isBlank() && text.contains(cause.getMessage());
+        current.reject(namesCause ? text : cause + "; " + text);
+        // A change of an entry that only the rejected versions import can make them valid.
+        subscriptions.retain(subscription -> accepted.uses(subscription) || current.uses(subscription));
+        if (failure instanceof StoreException e
+                && e.code() != ErrorCode.PLACEHOLDER_UNRESOLVED
+                && e.code() != ErrorCode.INVALID_ARGUMENT) {
+            retryLater();
+        }
+    }
+
+    private void retryLater() {
+        if (retryPlanned.compareAndSet(false, true)) {
+            RETRY.execute(() -> {
+                retryPlanned.set(false);
+                reportChange();
+            });
         }
     }
 
     private void reportChange() {
-        changed = true;
+        changes.incrementAndGet();
         listener.run();
     }
 
     @Override
     public void close() {
-        resolved.close();
-        followed.values().forEach(LiveConfig::close);
+        subscriptions.close();
         client.close();
     }
 }

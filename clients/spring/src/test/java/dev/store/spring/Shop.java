@@ -1,0 +1,131 @@
+package dev.store.spring;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.PropertySource;
+import org.springframework.util.Assert;
+
+/** An application without a web server that has one bean of each kind that takes configuration. */
+@Configuration(proxyBeanMethods = false)
+@ImportAutoConfiguration({
+    PropertyPlaceholderAutoConfiguration.class,
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class,
+    StoreAutoConfiguration.class
+})
+@EnableConfigurationProperties({Shop.Settings.class, Shop.Fixed.class})
+@PropertySource("classpath:shop-defaults.properties")
+class Shop {
+    /** Properties with defaults, a list, and a map and a nested bean without setters. */
+    @ConfigurationProperties("shop")
+    static class Settings {
+        private int max = 10;
+        private List<String> hosts = List.of("default");
+        private final Map<String, String> rates = new ConcurrentSkipListMap<>();
+        private final Pool pool = new Pool();
+
+        public int getMax() {
+            return max;
+        }
+
+        public void setMax(int max) {
+            this.max = max;
+        }
+
+        public List<String> getHosts() {
+            return hosts;
+        }
+
+        public void setHosts(List<String> hosts) {
+            this.hosts = hosts;
+        }
+
+        public Map<String, String> getRates() {
+            return rates;
+        }
+
+        public Pool getPool() {
+            return pool;
+        }
+
+        @Override
+        public String toString() {
+            return max + " " + hosts + " " + rates + " " + pool.getSize();
+        }
+    }
+
+    /** A class that knows nothing of Spring. */
+    static class Pool {
+        private int size = 1;
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+    }
+
+    /** Properties that only a start reads. */
+    @ConfigurationProperties("fixed")
+    record Fixed(int size) {}
+
+    /** A resource that can exist only once. */
+    record Connection(AtomicBoolean open, int port) implements LongSupplier, AutoCloseable {
+        @Override
+        public long getAsLong() {
+            return port;
+        }
+
+        @Override
+        public void close() {
+            open.set(false);
+        }
+    }
+
+    private final AtomicBoolean connected = new AtomicBoolean();
+
+    @Bean
+    @ConfigurationProperties("spare")
+    Pool spare() {
+        Pool pool = new Pool();
+        pool.setSize(50);
+        return pool;
+    }
+
+    @Bean
+    @RefreshScope
+    IntSupplier fee(@Value("${fee}") int fee, Settings settings) {
+        Assert.isTrue(fee <= settings.getMax(), "the fee exceeds the maximum");
+        return () -> fee;
+    }
+
+    @Bean
+    @RefreshScope
+    LongSupplier connection(@Value("${port:1}") int port) {
+        Assert.isTrue(port > 0, "cannot connect");
+        Assert.state(connected.compareAndSet(false, true), "already connected");
+        return new Connection(connected, port);
+    }
+
+    @Bean
+    Duration singleton(@Value("${pause:1s}") Duration pause) {
+        return pause;
+    }
+}
