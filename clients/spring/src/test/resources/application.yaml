@@ -3,6 +3,7 @@ spring:
   config.import: "store:"
 store:
   discovery.address: 127.0.0.1
+  discovery.shutdown-delay: 0
   # Build machines can be busy.
   config.patience: 60s
   timeout: 30s

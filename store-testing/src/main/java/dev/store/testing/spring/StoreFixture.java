@@ -73,6 +73,7 @@ final class StoreFixture extends MapPropertySource implements AutoCloseable {
         Map<String, Object> properties = new LinkedHashMap<>();
         CLEARED.forEach(name -> properties.put(name, ""));
         properties.put("store.enabled", "true");
+        properties.put("store.discovery.shutdown-delay", "0");
         PropertySource<?> test =
                 environment.getPropertySources().get(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME);
         if (test != null) {

@@ -5,13 +5,18 @@ import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.Health;
 import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.discovery.ServiceState;
+import dev.store.api.discovery.ServicesClient;
 import dev.store.spring.StoreProperties;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -22,17 +27,49 @@ final class BalancerCache implements AutoCloseable {
     /** Maximum number of services. Beyond it, the least recently used one is closed. */
     private static final int MAX_SERVICES = 1_000;
 
-    private final StoreClient client;
+    /** The Java client waits 2 s for an unresponsive member before it uses its cache. */
+    private static final Duration MIN_TIMEOUT_WITH_CACHE = Duration.ofSeconds(3);
+
+    private final ServicesClient services;
+    private final ServiceNames names;
     private final BalancerOptions options;
     private final Duration timeout;
 
     /** Guarded by itself. */
     private final Map<String, ServiceBalancer> followed = new LinkedHashMap<>(16, 0.75f, true);
 
-    BalancerCache(StoreClient client, StoreProperties properties) {
-        this.client = client;
+    /** The names of all services, and the revision of the last change to each one that has been looked up. */
+    record State(List<String> names, Map<String, Long> revisions) {}
+
+    /** The directory, if there is one, keeps the services for a start during an outage. */
+    BalancerCache(StoreClient client, StoreProperties properties, @Nullable Path directory) {
+        this.services =
+                directory == null ? client.services() : client.services().lastKnown(directory);
+        String namespace = properties.namespace().isEmpty() ? "default" : properties.namespace();
+        this.names = new ServiceNames(
+                services, directory == null ? null : directory.resolve(namespace + ".names"), properties.timeout());
         this.options = BalancerOptions.DEFAULT.inZone(properties.zone(), properties.region());
-        this.timeout = properties.timeout();
+        this.timeout = directory == null
+                ? properties.timeout()
+                : Collections.max(List.of(properties.timeout(), MIN_TIMEOUT_WITH_CACHE));
+    }
+
+    /** How long the first lookup of a service may take. */
+    Duration timeout() {
+        return timeout;
+    }
+
+    State state() {
+        Map<String, Long> revisions = new HashMap<>();
+        synchronized (followed) {
+            followed.forEach((name, balancer) -> {
+                ServiceState state = balancer.state();
+                if (state != null) {
+                    revisions.put(name, state.lastChangeRevision());
+                }
+            });
+        }
+        return new State(names.lastKnown(), revisions);
     }
 
     /** Returns the balancer of a service, and creates it on first use. */
@@ -40,7 +77,7 @@ final class BalancerCache implements AutoCloseable {
         synchronized (followed) {
             ServiceBalancer known = followed.get(service);
             if (known == null) {
-                known = client.services().balancer(service, options);
+                known = services.balancer(service, options);
                 followed.put(service, known);
                 if (followed.size() > MAX_SERVICES) {
                     String eldest = followed.keySet().iterator().next();
@@ -69,18 +106,20 @@ final class BalancerCache implements AutoCloseable {
     private static List<ServiceInstance> callable(ServiceState state) {
         return state.instances().stream()
                 .filter(instance -> !instance.draining())
-                .filter(instance -> state.isProtected() || instance.health() != Health.CRITICAL)
+                .filter(instance ->
+                        (state.isProtected() && !instance.starting()) || instance.health() != Health.CRITICAL)
                 .map(instance -> (ServiceInstance) new StoreServiceInstance(instance))
                 .toList();
     }
 
     /** Completes with the names of all services. */
     CompletableFuture<List<String>> names() {
-        return client.services().names();
+        return names.list();
     }
 
     @Override
     public void close() {
+        names.close();
         synchronized (followed) {
             followed.values().forEach(ServiceBalancer::close);
             followed.clear();

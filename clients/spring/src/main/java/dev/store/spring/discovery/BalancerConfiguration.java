@@ -1,6 +1,5 @@
 package dev.store.spring.discovery;
 
-import dev.store.spring.StoreProperties;
 import java.time.Duration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -15,11 +14,11 @@ class BalancerConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(ReactorServiceInstanceLoadBalancer.class)
-    StoreLoadBalancer storeLoadBalancer(BalancerCache services, StoreProperties properties, Environment environment) {
+    StoreLoadBalancer storeLoadBalancer(BalancerCache services, Environment environment) {
         return new StoreLoadBalancer(
                 services,
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME),
-                properties.timeout(),
+                services.timeout(),
                 Binder.get(environment)
                         .bind("store.discovery.call-timeout", Duration.class)
                         .orElse(DEFAULT_CALL_TIMEOUT));

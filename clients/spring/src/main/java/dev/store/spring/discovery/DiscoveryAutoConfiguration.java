@@ -2,16 +2,18 @@ package dev.store.spring.discovery;
 
 import dev.store.api.client.StoreClient;
 import dev.store.spring.StoreProperties;
-import org.springframework.beans.factory.ObjectProvider;
+import java.nio.file.Path;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -31,8 +33,15 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(DiscoveryProperties.class)
 class DiscoveryAutoConfiguration {
     @Bean
-    BalancerCache storeFollowedServices(StoreClient client, StoreProperties properties) {
-        return new BalancerCache(client, properties);
+    BalancerCache storeFollowedServices(StoreClient client, StoreProperties properties, Environment environment) {
+        String cache =
+                Binder.get(environment).bind("store.config.cache", String.class).orElseGet(() -> "");
+        return new BalancerCache(client, properties, cache.isEmpty() ? null : Path.of(cache, "services"));
+    }
+
+    @Bean
+    HeartbeatPublisher storeHeartbeatPublisher(BalancerCache services, ApplicationEventPublisher events) {
+        return new HeartbeatPublisher(services, events);
     }
 
     @Bean
@@ -70,21 +79,18 @@ class DiscoveryAutoConfiguration {
             String service = settings.service() == null
                     ? environment.getProperty("spring.application.name", "application")
                     : settings.service();
-            return new OwnRegistration(settings, store, service, host.findFirstNonLoopbackHostInfo());
+            return new OwnRegistration(settings, store, service, host.findFirstNonLoopbackHostInfo(), environment);
         }
 
         @Bean
-        AutoRegistration storeAutoRegistration(StoreServiceRegistry registry, OwnRegistration own) {
-            return new AutoRegistration(registry, own);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(WebServerInitializedEvent.class)
-    static class Web {
-        @Bean
-        WebServerPortListener storeWebPort(ObjectProvider<OwnRegistration> own) {
-            return new WebServerPortListener(own);
+        AutoRegistration storeAutoRegistration(
+                StoreServiceRegistry registry,
+                OwnRegistration own,
+                DiscoveryProperties settings,
+                ApplicationContext context) {
+            // Listeners run in the order of their creation, and the health endpoint must see a new readiness first.
+            var unused = context.getBeanProvider(ApplicationAvailability.class).getIfUnique();
+            return new AutoRegistration(registry, own, settings.ttl(), context);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param instance Id of the instance on its node. Defaults to its port.
  * @param address Address at which callers reach the application. Detected automatically by default.
  * @param port Port at which callers reach the application. 0 means the web server's port.
- * @param secure Whether that port uses HTTPS.
+ * @param secure Whether that port uses HTTPS. Detected from server.ssl by default.
  * @param version Version of the application.
  * @param weight Load-balancing weight relative to other instances, 1 to 6553500.
  * @param ttl Time without a heartbeat after which the instance is critical.

@@ -1,8 +1,14 @@
 package dev.store.spring.discovery;
 
+import dev.store.api.discovery.DescribedCall;
 import dev.store.api.discovery.ServiceBalancer;
+import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequestContext;
@@ -10,17 +16,20 @@ import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
+import org.springframework.http.HttpHeaders;
+import org.springframework.util.StringUtils;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A Spring Cloud load balancer that applies the service's policy in Store: its algorithm, zone preference and outlier
- * ejection.
+ * A Spring Cloud load balancer that applies the service's policies in Store: routes, algorithm, zone preference and
+ * outlier ejection. It only chooses the instance, so timeouts and retries remain those of the HTTP client.
  */
 final class StoreLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
@@ -91,7 +100,7 @@ final class StoreLoadBalancer
     private Chosen choose(ServiceBalancer balancer, Request<?> request) {
         DefaultRequestContext context = request.getContext() instanceof DefaultRequestContext given ? given : null;
         String hint = context == null || context.getHint() == null ? NO_HINT : context.getHint();
-        Chosen chosen = new Chosen(balancer.pick(hint.equals(NO_HINT) ? "" : hint));
+        Chosen chosen = new Chosen(balancer.pick(describe(context), hint.equals(NO_HINT) ? "" : hint));
         if (context == null || context.getClientRequest() == null) {
             // A caller that only asks for an instance reports no outcome.
             chosen.end(true);
@@ -100,6 +109,25 @@ final class StoreLoadBalancer
                     .schedule(() -> chosen.end(false), callTimeout.toMillis(), TimeUnit.MILLISECONDS));
         }
         return chosen;
+    }
+
+    /** Returns what the routes of a traffic policy match on. A caller that only asks for an instance has no request. */
+    private static DescribedCall describe(@Nullable DefaultRequestContext context) {
+        if (context == null || !(context.getClientRequest() instanceof RequestData request)) {
+            return DescribedCall.of("GET", "/");
+        }
+        URI url = request.getUrl();
+        String path = StringUtils.hasLength(url.getRawPath()) ? url.getRawPath() : "/";
+        HttpHeaders headers = Objects.requireNonNullElse(request.getHeaders(), HttpHeaders.EMPTY);
+        String host = headers.getFirst(HttpHeaders.HOST);
+        DescribedCall call = DescribedCall.of(
+                        Objects.toString(request.getHttpMethod(), "GET"),
+                        url.getRawQuery() == null ? path : path + "?" + url.getRawQuery())
+                .host(host != null ? host : Objects.toString(url.getHost(), ""));
+        for (Map.Entry<String, List<String>> header : headers.headerSet()) {
+            call = call.header(header.getKey(), String.join(",", header.getValue()));
+        }
+        return call;
     }
 
     @Override

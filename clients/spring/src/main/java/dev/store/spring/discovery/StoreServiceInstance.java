@@ -46,7 +46,16 @@ class StoreServiceInstance implements org.springframework.cloud.client.ServiceIn
 
     @Override
     public URI getUri() {
-        return org.springframework.cloud.client.ServiceInstance.createUri(this);
+        return uriOf(this);
+    }
+
+    /** Spring Cloud's method for this is in a different type in each supported version. */
+    static URI uriOf(org.springframework.cloud.client.ServiceInstance instance) {
+        String host = instance.getHost();
+        int defaultPort = instance.isSecure() ? 443 : 80;
+        return URI.create((instance.isSecure() ? HTTPS : "http") + "://"
+                + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
+                + (instance.getPort() > 0 ? instance.getPort() : defaultPort));
     }
 
     @Override

@@ -1,0 +1,48 @@
+package dev.store.spring.discovery;
+
+import dev.store.api.discovery.Health;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+
+/** Reads the status of the actuator's health endpoint. It uses reflection, because the types differ in Spring Boot 3 and 4. */
+final class ActuatorHealth {
+    private static final Logger LOG = LoggerFactory.getLogger(ActuatorHealth.class);
+    private static final String BEAN = "healthEndpoint";
+
+    private final ApplicationContext context;
+
+    private ActuatorHealth(ApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Returns null if the application has no health endpoint, or has turned the check off. */
+    static @Nullable ActuatorHealth find(ApplicationContext context) {
+        boolean enabled = Binder.get(context.getEnvironment())
+                .bind("store.discovery.health-check", Boolean.class)
+                .orElseGet(() -> true);
+        Class<?> type = enabled && context.containsBean(BEAN) ? context.getType(BEAN) : null;
+        return type != null && type.getName().startsWith("org.springframework.boot.")
+                ? new ActuatorHealth(context)
+                : null;
+    }
+
+    /** Runs the health indicators. The statuses for which the endpoint returns 503 are critical. */
+    Health read() {
+        try {
+            Object endpoint = context.getBean(BEAN);
+            Method health = endpoint.getClass().getMethod("health");
+            String status = health.getReturnType()
+                    .getMethod("getStatus")
+                    .invoke(health.invoke(endpoint))
+                    .toString();
+            return status.equals("DOWN") || status.equals("OUT_OF_SERVICE") ? Health.CRITICAL : Health.PASSING;
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.warn("cannot read the application's health", e);
+            return Health.CRITICAL;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.store.spring.discovery;
+
+import dev.store.api.discovery.ServiceListener;
+import dev.store.api.discovery.ServiceWatch;
+import dev.store.api.discovery.ServicesClient;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The names of the namespace's services. Spring Cloud's health indicator lists them at every probe, so a listing neither
+ * fails nor waits long during an outage: it returns the names that a watch has last seen. Thread-safe.
+ */
+final class ServiceNames implements ServiceListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
+    private static final long WAIT_MILLIS = 250;
+
+    /** The retry interval after PERMISSION_DENIED. It is long because the server logs and counts each denial. */
+    private static final Executor UNTIL_GRANTED = CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES);
+
+    private final ServicesClient services;
+    private final @Nullable Path file;
+
+    /** Completes when the first names are known, or when it is clear that none will come soon. */
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+    private volatile List<String> known = List.of();
+    private volatile boolean connected;
+
+    // Guarded by this.
+    private final Set<String> watched = new TreeSet<>();
+    private @Nullable ServiceWatch watch;
+    private boolean closed;
+
+    /** Starts the watch. The file, if there is one, keeps the names for the next start. */
+    ServiceNames(ServicesClient services, @Nullable Path file, Duration timeout) {
+        this.services = services;
+        this.file = file;
+        var unused = loaded.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            if (file != null && Files.exists(file)) {
+                known = List.copyOf(Files.readAllLines(file));
+                loaded.complete(null);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read {}: {}", file, e.toString());
+        }
+        open();
+    }
+
+    private synchronized void open() {
+        if (!closed) {
+            watched.clear();
+            watch = services.watchNames(this);
+        }
+    }
+
+    List<String> lastKnown() {
+        return known;
+    }
+
+    /** Asks the cluster while it responds, so that a caller sees its own registrations. */
+    CompletableFuture<List<String>> list() {
+        return loaded.thenCompose(done -> connected
+                ? services.names().orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS).exceptionallyAsync(failure -> known)
+                : CompletableFuture.completedFuture(known));
+    }
+
+    @Override
+    public synchronized void onUpdate(ServiceListener.Update update) {
+        String name = update.state().service();
+        boolean changed = update.state().known() ? watched.add(name) : watched.remove(name);
+        if (changed && connected) {
+            publish();
+        }
+    }
+
+    @Override
+    public synchronized void onComplete(long revision) {
+        connected = true;
+        publish();
+        loaded.complete(null);
+    }
+
+    @Override
+    public synchronized void onInterrupted(StoreException cause) {
+        connected = false;
+        if (cause.code() == ErrorCode.PERMISSION_DENIED && watch != null) {
+            LOG.info("DiscoveryClient cannot list the services: {}", cause.getMessage());
+            watch.close();
+            UNTIL_GRANTED.execute(this::open);
+        }
+        loaded.complete(null);
+    }
+
+    private void publish() {
+        known = List.copyOf(watched);
+        if (file == null) {
+            return;
+        }
+        try {
+            Files.createDirectories(file.getParent());
+            Path part = Files.write(
+                    file.resolveSibling(
+                            file.getFileName() + "." + ProcessHandle.current().pid()),
+                    known);
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            LOG.warn("cannot write {}: {}", file, e.toString());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        connected = false;
+        if (watch != null) {
+            watch.close();
+        }
+    }
+}
