@@ -79,6 +79,10 @@ final class ServiceCacheFile {
      * watch.
      */
     void write(ServiceState state, ServicePolicy policy) {
+        write(state, policy, TIMEOUT);
+    }
+
+    void write(ServiceState state, ServicePolicy policy, Duration timeout) {
         WatchServicesResponse.Builder content =
                 WatchServicesResponse.newBuilder().setRevision(state.revision());
         state.instances().forEach(instance -> content.addInstances(instance.state()));
@@ -94,7 +98,7 @@ final class ServiceCacheFile {
             return;
         }
         try {
-            writer.join(TIMEOUT.toMillis());
+            writer.join(timeout.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -9,6 +9,7 @@ import dev.store.api.v1.WatchServicesResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -35,8 +36,8 @@ class ServiceCacheFileTest {
     void theFileRoundTripsAndIsReplacedAtomically() throws IOException {
         ServiceCacheFile file = new ServiceCacheFile(directory.resolve("new"), "", "s:1");
         assertThat(file.read()).isNull();
-        file.write(state("1"), POLICY);
-        file.write(state("2"), POLICY);
+        file.write(state("1"), POLICY, Duration.ofMinutes(1));
+        file.write(state("2"), POLICY, Duration.ofMinutes(1));
 
         WatchServicesResponse read = Objects.requireNonNull(file.read());
         assertThat(read.getRevision()).isEqualTo(7);
@@ -51,7 +52,7 @@ class ServiceCacheFileTest {
     @Test
     void aTornOrCorruptFileIsIgnored() throws IOException {
         ServiceCacheFile file = new ServiceCacheFile(directory, "", "s");
-        file.write(state("1"), POLICY);
+        file.write(state("1"), POLICY, Duration.ofMinutes(1));
         Path path;
         try (Stream<Path> files = Files.list(directory)) {
             path = files.findFirst().orElseThrow();
