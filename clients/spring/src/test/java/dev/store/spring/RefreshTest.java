@@ -239,6 +239,16 @@ class RefreshTest {
     }
 
     @Test
+    void anApplicationWithTheLegacyBootstrapIsRefreshed() {
+        publish(MAIN, "{fee: 3, shop.max: 20}");
+        try (ConfigurableApplicationContext running = start("running", "--spring.cloud.bootstrap.enabled=true")) {
+            publish(MAIN, "fee: 4");
+            awaitAccepted(MAIN);
+            assertThat(state(running)).contains("10 [default] {} 1 50 4");
+        }
+    }
+
+    @Test
     void jsonThatIsNotYamlIsRead() {
         String unusual = "a \u0085 \u2028\u007f😀";
         config.publish(Draft.of(

@@ -10,7 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.refresh.LegacyContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -65,8 +68,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             if (entries.acceptIfUnchanged()) {
                 return;
             }
-            Set<String> keys =
-                    refresher instanceof AtomicRefresher ? refresher.refresh() : entries.attempt(refresher::refresh);
+            Set<String> keys = refreshBeans(running);
             LOG.info("configuration has changed: {}", keys);
             ImmutableProperties.missed(running, keys)
                     .forEach((bean, missed) -> LOG.warn(
@@ -79,6 +81,24 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
                 LOG.error("rejected the changed configuration; the application keeps its previous values", e);
             }
         }
+    }
+
+    private Set<String> refreshBeans(ConfigurableApplicationContext running) {
+        if (refresher instanceof AtomicRefresher) {
+            return refresher.refresh();
+        }
+        if (refresher instanceof LegacyContextRefresher
+                && running.getBeanNamesForType(EnvironmentLoader.class).length > 0) {
+            // The refresher of Spring Cloud's legacy bootstrap does not read the imports of application.yaml.
+            return new AtomicRefresher(
+                            running,
+                            running.getBean(RefreshScope.class),
+                            running.getBean(RefreshAutoConfiguration.RefreshProperties.class),
+                            entries,
+                            running.getBean(EnvironmentLoader.class))
+                    .refresh();
+        }
+        return entries.attempt(refresher::refresh);
     }
 
     @Override

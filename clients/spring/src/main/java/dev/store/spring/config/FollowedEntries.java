@@ -129,7 +129,7 @@ public final class FollowedEntries implements AutoCloseable {
         try {
             Set<String> keys = refresh.get();
             if (current.contents.isEmpty()) {
-                // Spring Cloud's legacy refresher reads the entries in a second application.
+                // Another refresher may read the entries in a second application.
                 accepted.contents.keySet().forEach(this::read);
             }
             accept();
