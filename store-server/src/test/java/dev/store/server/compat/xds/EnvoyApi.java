@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.GeneratedFile;
 import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.compat.xds.v3.JwtClaimToHeader;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
@@ -21,7 +22,8 @@ final class EnvoyApi {
     private static void add(Map<String, Descriptor> to, Descriptor message) {
         to.put(message.getFullName(), message);
         message.getNestedTypes().stream()
-                .filter(nested -> !nested.getOptions().getMapEntry())
+                .filter(nested -> !nested.getOptions().getMapEntry()
+                        && !nested.equals(JwtClaimToHeader.PathSegment.getDescriptor()))
                 .forEach(nested -> add(to, nested));
     }
 
@@ -35,12 +37,18 @@ final class EnvoyApi {
         }
         try {
             String name = storeMessages.getFullName();
-            return (Descriptor) Class.forName((name.startsWith("opentelemetry.") ? "io." : "io.envoyproxy.") + name)
+            return (Descriptor) Class.forName(javaPrefix(name) + name)
                     .getMethod("getDescriptor")
                     .invoke(null);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Envoy has no " + storeMessages.getFullName(), e);
         }
+    }
+
+    private static String javaPrefix(String message) {
+        return message.startsWith("xds.")
+                ? "com.github."
+                : message.startsWith("opentelemetry.") ? "io." : "io.envoyproxy.";
     }
 
     /** All messages of Store's subset. */

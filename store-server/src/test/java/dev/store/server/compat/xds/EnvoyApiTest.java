@@ -15,8 +15,16 @@ import org.junit.jupiter.api.Test;
 
 /** Compares Store's subset of the xDS protos with Envoy's API. Each field must have the same name, number and type. */
 class EnvoyApiTest {
-    /** The API library is older than these fields. {@code SidecarIT} checks them with the real Envoy. */
-    private static final Set<String> NEWER_FIELDS = Set.of("upstream_connect_mode", "max_early_data_bytes");
+    /** The API library is older than these fields. The proxy tests check them with the real Envoy. */
+    private static final Set<String> NEWER_FIELDS = Set.of(
+            "upstream_connect_mode",
+            "max_early_data_bytes",
+            "claim_path",
+            "request_body_buffer_limit",
+            "stream_flush_timeout",
+            "request_trailers_mutations",
+            "grpc_service",
+            "log_name");
 
     @Test
     void eachFieldMatchesEnvoysApi() {

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
+import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import io.envoyproxy.pgv.validate.Validate;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -23,6 +25,10 @@ import java.util.regex.Pattern;
  * violates one. Unknown fields count as violations too.
  */
 public final class EnvoyRules {
+    /** The API library is older than these fields. The proxy tests check them with the real Envoy. */
+    private static final Map<String, Set<Integer>> NEWER_FIELDS =
+            Map.of("HttpConnectionManager", Set.of(HttpConnectionManager.STREAM_FLUSH_TIMEOUT_FIELD_NUMBER));
+
     private final List<String> violations = new ArrayList<>();
 
     private EnvoyRules() {}
@@ -53,7 +59,9 @@ public final class EnvoyRules {
     }
 
     private void check(String path, Message message) {
-        if (!message.getUnknownFields().asMap().isEmpty()) {
+        if (!NEWER_FIELDS
+                .getOrDefault(message.getDescriptorForType().getName(), Set.of())
+                .containsAll(message.getUnknownFields().asMap().keySet())) {
             violations.add(path + ": unknown fields "
                     + message.getUnknownFields().asMap().keySet());
         }
