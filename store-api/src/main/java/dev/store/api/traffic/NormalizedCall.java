@@ -21,7 +21,7 @@ final class NormalizedCall {
         this.call = call;
         String whole = call.path();
         int mark = whole.indexOf('?');
-        path = RequestPaths.normalize(mark < 0 ? whole : whole.substring(0, mark));
+        path = RequestPaths.normalize(mark < 0 ? whole : whole.substring(0, mark), call.keepsDoubleSlashes());
         query = mark < 0 ? null : whole.substring(mark + 1);
     }
 

@@ -22,6 +22,11 @@ public final class RequestPaths {
 
     /** The normal form of a path without a query. Text that does not start with a slash is returned unchanged. */
     public static String normalize(String path) {
+        return normalize(path, false);
+    }
+
+    /** The normal form of a path for a proxy that may be told not to merge slashes. */
+    public static String normalize(String path, boolean keepDoubleSlashes) {
         if (!path.startsWith("/") || isPlain(path)) {
             return path;
         }
@@ -39,7 +44,7 @@ public final class RequestPaths {
             }
         }
         String resolved = "/" + String.join("/", kept);
-        String merged = resolved.replaceAll("/{2,}", "/");
+        String merged = keepDoubleSlashes ? resolved : resolved.replaceAll("/{2,}", "/");
         // Of a path that has only slashes, Envoy keeps the first and the last.
         return merged.length() == 1 && resolved.length() > 1 ? "//" : merged;
     }

@@ -27,4 +27,9 @@ public interface TrafficCall {
     default @Nullable String header(String name) {
         return null;
     }
+
+    /** Whether routes see repeated slashes in the path, instead of one. */
+    default boolean keepsDoubleSlashes() {
+        return false;
+    }
 }

@@ -27,12 +27,14 @@ import dev.store.server.compat.xds.v3.OpenTelemetryAccessLogConfig;
 import dev.store.server.compat.xds.v3.OpenTelemetryConfig;
 import dev.store.server.compat.xds.v3.ParentBasedSamplerConfig;
 import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
+import dev.store.server.compat.xds.v3.PreviousPrioritiesConfig;
 import dev.store.server.compat.xds.v3.Random;
 import dev.store.server.compat.xds.v3.RingHash;
 import dev.store.server.compat.xds.v3.RoundRobin;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.compat.xds.v3.Secret;
+import dev.store.server.compat.xds.v3.ServerNameInput;
 import dev.store.server.compat.xds.v3.StdoutAccessLog;
 import dev.store.server.compat.xds.v3.TcpProxy;
 import dev.store.server.compat.xds.v3.TlsInspector;
@@ -64,6 +66,8 @@ public final class ResourceText {
                             OpenTelemetryConfig.getDescriptor(),
                             TlsInspector.getDescriptor(),
                             PreviousHostsPredicate.getDescriptor(),
+                            PreviousPrioritiesConfig.getDescriptor(),
+                            ServerNameInput.getDescriptor(),
                             HTTPFault.getDescriptor(),
                             LocalRateLimit.getDescriptor(),
                             UpstreamTlsContext.getDescriptor(),

@@ -88,6 +88,7 @@ public final class XdsModule implements ServerModule {
             proxyCertificates.onChange(registry::replaced);
             certificates = proxyCertificates;
             gatewayCertificates.use(proxyCertificates);
+            gatewayCertificates.checkRenewals(gateways);
         }
         XdsContext context = new XdsContext(
                 serverContext.settings().node().name(),
@@ -152,6 +153,7 @@ public final class XdsModule implements ServerModule {
     public List<String> problems() {
         ProxyCertificates proxyCertificates = certificates;
         List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
+        problems.addAll(gatewayCertificates.problems(gateways));
         problems.addAll(ClientList.summarizeRejections(registry));
         return problems;
     }

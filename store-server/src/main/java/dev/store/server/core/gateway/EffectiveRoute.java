@@ -43,8 +43,9 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
      * A rate limit of a route.
      *
      * @param bucket names its token bucket, which the routes that inherit the limit share
+     * @param level 0 for a limit of the route, 1 for one of its host, and 2 for one of the gateway
      */
-    public record Limit(String bucket, GatewayRateLimit limit) {}
+    public record Limit(String bucket, int level, GatewayRateLimit limit) {}
 
     /** The routes of one host, in order. */
     public static List<EffectiveRoute> of(GatewaySpec gateway, int hostIndex) {
@@ -117,15 +118,15 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
     /** The rate limits of the route, its host and the gateway, which all apply. */
     public List<Limit> limits() {
         List<Limit> limits = new ArrayList<>();
-        add(limits, host.getNames(0) + "/" + label(), route.getRateLimitsList());
-        add(limits, host.getNames(0), host.getRateLimitsList());
-        add(limits, "", gateway.getRateLimitsList());
+        add(limits, host.getNames(0) + "/" + label(), 0, route.getRateLimitsList());
+        add(limits, host.getNames(0), 1, host.getRateLimitsList());
+        add(limits, "", 2, gateway.getRateLimitsList());
         return limits;
     }
 
-    private static void add(List<Limit> to, String owner, List<GatewayRateLimit> limits) {
+    private static void add(List<Limit> to, String owner, int level, List<GatewayRateLimit> limits) {
         for (int i = 0; i < limits.size(); i++) {
-            to.add(new Limit(owner + "#" + i, limits.get(i)));
+            to.add(new Limit(owner + "#" + i, level, limits.get(i)));
         }
     }
 

@@ -5,16 +5,14 @@ import dev.store.api.v1.GatewaySpec;
 import dev.store.server.core.tls.ProxyCertificates;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.core.traffic.PolicyDocument;
-import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECPublicKey;
-import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +26,7 @@ public final class GatewayCertificates {
     /** Names a certificate that a member generates, for a first try without any files. */
     public static final String SELF_SIGNED = "self-signed";
 
-    private static final int MIN_RSA_BITS = 2_048;
-    private static final Set<Integer> EC_BITS = Set.of(256, 384, 521);
+    private static final int LISTED_PROBLEMS = 10;
     private static final int DNS_NAME = 2;
     private static final int URI = 6;
     private static final int IP_ADDRESS = 7;
@@ -57,7 +54,7 @@ public final class GatewayCertificates {
         for (int i = 0; i < spec.getHostsCount(); i++) {
             GatewayHost host = spec.getHosts(i);
             String name = nameFor(spec, host);
-            String problem = name.isEmpty() || name.equals(SELF_SIGNED) ? null : problem(identity(spec), name, host);
+            String problem = problem(identity(spec), name, host);
             if (problem != null && reported.add(problem)) {
                 document.problem(
                         host.getCertificate().isEmpty() ? "certificate" : "hosts[" + i + "].certificate", problem);
@@ -66,6 +63,9 @@ public final class GatewayCertificates {
     }
 
     private @Nullable String problem(String user, String name, GatewayHost host) {
+        if (name.isEmpty() || name.equals(SELF_SIGNED)) {
+            return null;
+        }
         ProxyCertificates directory = files;
         if (directory == null) {
             return name + " is missing, because this member has no directory of certificates (expected: the setting"
@@ -80,10 +80,7 @@ public final class GatewayCertificates {
         if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
             return name + " expired at " + certificate.getNotAfter().toInstant() + " (expected: a renewed certificate)";
         }
-        if (!isSupported(certificate.getPublicKey())) {
-            return name + " has a key that Envoy cannot use (expected: RSA with at least " + MIN_RSA_BITS
-                    + " bits, or EC on P-256, P-384 or P-521)";
-        }
+
         List<String> names = names(certificate);
         return host.getNamesList().stream()
                 .filter(wanted -> !wanted.equals(HostPatterns.ANY) && !isValidFor(names, wanted))
@@ -91,6 +88,32 @@ public final class GatewayCertificates {
                         + " (expected: a certificate with that subject alternative name)")
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Keeps a certificate in use if its replacement lacks a host name that a gateway serves with it. */
+    public void checkRenewals(GatewayView gateways) {
+        Objects.requireNonNull(files).checkRenewals((file, before, after) -> {
+            List<String> had = names(before);
+            List<String> has = names(after);
+            return gateways.specs()
+                    .flatMap(spec -> spec.getHostsList().stream()
+                            .filter(host -> file.equals(identity(spec) + "/" + nameFor(spec, host)))
+                            .flatMap(host -> host.getNamesList().stream())
+                            .filter(name -> isValidFor(had, name) && !isValidFor(has, name))
+                            .map(name -> name + " of the gateway " + spec.getGateway()))
+                    .findFirst();
+        });
+    }
+
+    /** Describes the certificates of published gateways that are missing, have expired or lack a name, for operators. */
+    public List<String> problems(GatewayView gateways) {
+        return gateways.specs()
+                .flatMap(spec -> spec.getHostsList().stream()
+                        .flatMap(host -> Stream.ofNullable(problem(identity(spec), nameFor(spec, host), host)))
+                        .map(problem -> "gateway " + spec.getGateway() + ": the certificate " + problem))
+                .distinct()
+                .limit(LISTED_PROBLEMS)
+                .toList();
     }
 
     /** All names of the proxies' own certificates that are valid for a name. */
@@ -106,13 +129,6 @@ public final class GatewayCertificates {
 
     private static boolean isValidFor(List<String> names, String wanted) {
         return names.contains(wanted) || names.contains(wanted.replaceFirst("^[^.]+", "*"));
-    }
-
-    private static boolean isSupported(PublicKey key) {
-        return key instanceof RSAPublicKey rsa
-                ? rsa.getModulus().bitLength() >= MIN_RSA_BITS
-                : key instanceof ECPublicKey ec
-                        && EC_BITS.contains(ec.getParams().getOrder().bitLength());
     }
 
     private static List<String> names(X509Certificate certificate) {

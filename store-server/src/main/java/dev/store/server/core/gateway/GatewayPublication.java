@@ -66,8 +66,10 @@ public final class GatewayPublication implements ContentRule {
 
     @Override
     public void check(Draft draft) {
-        GatewaySpec spec = read(draft);
         PolicyDocument document = GatewayParser.document(draft.name());
+        GatewaySpec spec = parser.read(draft.name(), draft.type(), draft.content(), document);
+        parser.upgradeCheck().require(document);
+        document.refuseIgnoredNames();
         Set<String> required = EffectiveRoute.of(spec).stream()
                 .flatMap(route -> route.jwt().stream())
                 .collect(Collectors.toSet());

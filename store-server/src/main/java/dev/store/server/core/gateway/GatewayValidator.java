@@ -211,6 +211,9 @@ final class GatewayValidator {
     }
 
     private void match(String position, TrafficMatch match) {
+        if (spec.getKeepDoubleSlashes() && (match.getPath() + match.getPathPrefix()).contains("//")) {
+            document.problem(position, "has a path with a double slash (expected: pathRegex to match one)");
+        }
         if (match.getHostsCount() > 0) {
             document.problem(position + ".hosts", "cannot be matched here (expected: a separate item of hosts)");
         }

@@ -43,6 +43,13 @@ public final class GatewayView extends ConfigGroupView<GatewayVersion, Navigable
         return byNamespace().getOrDefault(namespace, Collections.emptyNavigableMap());
     }
 
+    /** The versions in use of the gateways of all namespaces. */
+    Stream<GatewaySpec> specs() {
+        return byNamespace().values().stream()
+                .flatMap(gateways -> gateways.values().stream())
+                .flatMap(StoredGateway::specs);
+    }
+
     /** The version of a gateway that applies to a proxy; null if there is none. */
     public @Nullable GatewayVersion versionFor(CanaryCandidate proxy, String namespace, String gateway) {
         StoredGateway stored = gateways(namespace).get(gateway);

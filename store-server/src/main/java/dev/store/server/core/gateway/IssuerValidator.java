@@ -12,6 +12,7 @@ import java.net.URISyntaxException;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Validates the JWT issuers of a gateway. */
@@ -71,6 +72,9 @@ final class IssuerValidator {
                 document.problem(position + ".jwks", String.valueOf(e.getMessage()));
             }
         }
+        if (issuer.hasJwksCacheDurationMs()) {
+            cacheDuration(position + ".jwksCacheDuration", issuer);
+        }
         if (!issuer.getJwksCa().isEmpty()) {
             authorities(position + ".jwksCa", issuer);
         }
@@ -87,6 +91,15 @@ final class IssuerValidator {
                                 + " (expected: a claim and a header of its own with at most 4 dashes, such as sub: x-user)");
             }
         });
+    }
+
+    private void cacheDuration(String position, GatewayIssuer issuer) {
+        long millis = issuer.getJwksCacheDurationMs();
+        if (issuer.getJwksUrl().isEmpty()) {
+            document.problem(position, "has no effect (expected: a jwksUrl)");
+        } else if (millis < TimeUnit.SECONDS.toMillis(1) || millis > TimeUnit.DAYS.toMillis(1)) {
+            document.problem(position, millis + "ms (expected: 1s to 24h)");
+        }
     }
 
     private void url(String position, String text) {

@@ -2,6 +2,8 @@ package dev.store.server.core.gateway;
 
 import dev.store.api.v1.GatewayListener;
 import dev.store.api.v1.GatewaySpec;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** Facts about the listeners of a gateway. */
 public final class Listeners {
@@ -37,6 +39,23 @@ public final class Listeners {
                         .mapToInt(GatewayListener::getPort)
                         .findFirst()
                         .orElse(0);
+    }
+
+    /** The port at which clients reach a gateway with HTTPS: a {@code redirectPort}, or else that of the first HTTPS listener. */
+    public static OptionalInt publicHttpsPort(GatewaySpec spec) {
+        return IntStream.concat(
+                        spec.getListenersList().stream().mapToInt(GatewayListener::getRedirectPort),
+                        IntStream.of(redirectPort(spec, GatewayListener.getDefaultInstance())))
+                .filter(port -> port != 0)
+                .findFirst();
+    }
+
+    /** Whether a listener is on all IPv6 addresses, and no other one takes the IPv4 connections of its port. */
+    public static boolean lacksIpv4(GatewaySpec spec, GatewayListener listener) {
+        return isIpv6(listener)
+                && isWildcard(listener)
+                && spec.getListenersList().stream()
+                        .noneMatch(other -> other.getPort() == listener.getPort() && !isIpv6(other));
     }
 
     /** Whether two listeners on one machine would compete for the same connections. */

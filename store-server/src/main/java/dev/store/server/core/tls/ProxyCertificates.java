@@ -8,13 +8,17 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,6 +44,8 @@ public final class ProxyCertificates implements AutoCloseable {
     private static final String CERTIFICATE = ".pem";
     private static final String KEY = "-key.pem";
     private static final int POLL_SECONDS = 2;
+    private static final int MIN_RSA_BITS = 2_048;
+    private static final Set<Integer> EC_BITS = Set.of(256, 384, 521);
 
     private final Path directory;
     private final Optional<Path> revocationFile;
@@ -47,6 +53,14 @@ public final class ProxyCertificates implements AutoCloseable {
     private final Clock clock;
     private final ScheduledExecutorService poller;
     private volatile State state = new State(Map.of(), null, List.of(), ProxyRevocations.NONE, List.of());
+
+    private volatile RenewalCheck renewals = (name, before, after) -> Optional.empty();
+
+    /** Compares a certificate with its replacement. */
+    public interface RenewalCheck {
+        /** Describes a host name that is in use, and for which only the previous certificate is valid. */
+        Optional<String> lostHost(String name, X509Certificate before, X509Certificate after);
+    }
 
     /** A certificate and its matching key. Its string form reveals neither. */
     public static final class Pair {
@@ -109,6 +123,11 @@ public final class ProxyCertificates implements AutoCloseable {
         certificates.state = certificates.read();
         certificates.state.problems.forEach(LOG::warn);
         return certificates;
+    }
+
+    /** Sets the check that a certificate must pass to replace one that has not expired. */
+    public void checkRenewals(RenewalCheck check) {
+        renewals = check;
     }
 
     /** Starts polling. The listener runs on the polling thread after each reload. */
@@ -246,8 +265,34 @@ public final class ProxyCertificates implements AutoCloseable {
         if (clock.instant().isAfter(own.getNotAfter().toInstant())) {
             throw certificate.invalid("expired at " + own.getNotAfter().toInstant(), "a renewed certificate");
         }
+        if (!isSupported(own.getPublicKey())) {
+            throw certificate.invalid(
+                    "has a key that Envoy cannot use",
+                    "RSA with at least " + MIN_RSA_BITS + " bits, or EC on P-256, P-384 or P-521");
+        }
+        Pair previous = state.pairs.get(name);
+        if (previous != null
+                && clock.instant().isBefore(previous.leaf().getNotAfter().toInstant())) {
+            if (clock.instant().isBefore(own.getNotBefore().toInstant())) {
+                throw certificate.invalid(
+                        "is not valid before " + own.getNotBefore().toInstant(), "a certificate that is valid now");
+            }
+            Optional<String> lost = renewals.lostHost(name, previous.leaf(), own);
+            if (lost.isPresent()) {
+                throw certificate.invalid(
+                        "is not valid for " + lost.get(),
+                        "a certificate with that name, or a gateway without that host");
+            }
+        }
         var unused = read.key.key(own, certificate.toString());
         return read;
+    }
+
+    private static boolean isSupported(PublicKey key) {
+        return key instanceof RSAPublicKey rsa
+                ? rsa.getModulus().bitLength() >= MIN_RSA_BITS
+                : key instanceof ECPublicKey ec
+                        && EC_BITS.contains(ec.getParams().getOrder().bitLength());
     }
 
     /**

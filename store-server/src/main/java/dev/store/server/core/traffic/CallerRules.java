@@ -101,6 +101,16 @@ public final class CallerRules {
         return Stream.concat(Stream.of(any), health(policy).stream()).toList();
     }
 
+    /** The callers that may open a TCP connection, in sorted order. */
+    public static List<String> tcpCallers(TrafficPolicy policy) {
+        return of(policy).stream()
+                .filter(Rule::appliesToTcp)
+                .flatMap(rule -> rule.identities().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private static List<Rule> health(TrafficPolicy policy) {
         List<String> all = spellings(policy.getHealthPathsList().stream(), false);
         List<String> grpc =
@@ -114,11 +124,11 @@ public final class CallerRules {
 
     /** Whether anybody may make a call because of the policy's health paths. */
     public static boolean isHealthCheck(TrafficPolicy policy, String method, String pathAndQuery) {
-        return health(policy).stream().anyMatch(rule -> rule.allowsCall(method, normalize(pathAndQuery)));
+        return health(policy).stream().anyMatch(rule -> rule.allowsCall(method, normalize(policy, pathAndQuery)));
     }
 
-    private static String normalize(String pathAndQuery) {
-        return RequestPaths.normalize(pathAndQuery.split("\\?", 2)[0]);
+    private static String normalize(TrafficPolicy policy, String pathAndQuery) {
+        return RequestPaths.normalize(pathAndQuery.split("\\?", 2)[0], policy.getKeepDoubleSlashes());
     }
 
     private static List<String> spellings(Stream<String> paths, boolean prefix) {
@@ -139,7 +149,7 @@ public final class CallerRules {
      * @param identity empty for a caller without a certificate
      */
     public static TrafficDecision decide(TrafficPolicy policy, String identity, String method, String pathAndQuery) {
-        String path = normalize(pathAndQuery);
+        String path = normalize(policy, pathAndQuery);
         TrafficDecision.Builder decision = TrafficDecision.newBuilder().setEnforced(isEnforced(policy));
         List<Rule> ofCaller =
                 of(policy).stream().filter(rule -> rule.allowsCaller(identity)).toList();

@@ -29,7 +29,7 @@ public record PathCondition(Kind kind, String value) {
         if (!match.getPathRegex().isEmpty()) {
             Matcher prefix = LITERAL_PREFIX.matcher(match.getPathRegex());
             return List.of(
-                    prefix.matches()
+                    prefix.matches() && !match.getPathRegex().contains("//")
                             ? prefix(Objects.requireNonNullElse(prefix.group(1), "/"))
                             : new PathCondition(Kind.REGEX, match.getPathRegex()));
         }

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,18 @@ public final class PolicyDocument {
         } else {
             reader.message("", tree, into);
         }
+    }
+
+    /** Describes the parts that were read and need an {@link UpgradeCheck}. */
+    Set<String> newFeatures() {
+        return reader.newFeatures();
+    }
+
+    /** Adds an error for each name that the key of its item would silently replace. */
+    public void refuseIgnoredNames() {
+        reader.ignoredNames()
+                .forEach(position ->
+                        problems.add(position + ".name", "differs from the key (expected: only one of them)"));
     }
 
     /** Whether the field at a position was written as 0, which a message cannot tell from an absent field. */

@@ -31,12 +31,18 @@ public final class PolicyParser {
             "(retry\\.(budgetPercent|backoff|maxBackoff)|rateLimit\\.(per|burst)|ejection\\.(afterFailures|time)|breaker\\..*)$");
 
     private final ContentTrees trees;
+    private final UpgradeCheck upgrade = new UpgradeCheck();
 
     /**
      * @param trees parses the content of entries
      */
     public PolicyParser(ContentTrees trees) {
         this.trees = trees;
+    }
+
+    /** The check that all members can parse a new version. */
+    public UpgradeCheck upgradeCheck() {
+        return upgrade;
     }
 
     /**
@@ -95,6 +101,11 @@ public final class PolicyParser {
         reader.zeros().stream()
                 .filter(ZERO_IS_DEFAULT.asPredicate())
                 .forEach(position -> notes.accept(position + ": 0 selects the default, as if the field were absent"));
+        reader.emptyConditions()
+                .keySet()
+                .forEach(position -> notes.accept(position + " is empty, so it does not restrict the route"));
+        reader.ignoredNames()
+                .forEach(position -> notes.accept(position + ".name is ignored, because the key is the name"));
         return withoutDisabled(policy.toBuilder(), reader.zeros());
     }
 

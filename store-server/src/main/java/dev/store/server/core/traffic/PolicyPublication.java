@@ -56,6 +56,9 @@ public final class PolicyPublication implements ContentRule {
     @Override
     public void check(Draft draft) {
         var unused = parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
+        PolicyDocument document = new PolicyDocument(draft.name());
+        document.read(parser.tree(draft.name(), draft.type(), draft.content()), TrafficPolicy.newBuilder());
+        parser.upgradeCheck().require(document);
     }
 
     @Override

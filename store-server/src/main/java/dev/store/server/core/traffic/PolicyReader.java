@@ -34,10 +34,22 @@ final class PolicyReader {
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,18}");
     private static final Map<String, String> OTHER_NAMES = Map.of("leastresponsetime", "peakewma", "strict", "mutual");
 
+    /** The positions that may have characters outside the Basic Multilingual Plane. Released clients cannot match on those. */
+    private static final Pattern FREE_TEXT =
+            Pattern.compile("(hosts\\[\\d+]\\.)?routes\\[\\d+]\\.(name|(request|response)Headers\\..*)");
+
+    private static final Set<String> NEW_FIELDS = Set.of(
+            "store.v1.GatewaySpec.keep_double_slashes",
+            "store.v1.GatewayIssuer.jwks_cache_duration_ms",
+            "store.v1.TrafficPolicy.connection_idle_timeout_ms",
+            "store.v1.TrafficPolicy.keep_double_slashes");
+
     private final PolicyProblems problems;
     private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
     private final Map<String, JsonNode> emptyConditions = new LinkedHashMap<>();
+    private final Set<String> ignoredNames = new LinkedHashSet<>();
+    private final Set<String> newFeatures = new LinkedHashSet<>();
 
     /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
     PolicyReader(PolicyProblems problems, boolean asWritten) {
@@ -53,6 +65,16 @@ final class PolicyReader {
     /** The conditions that were written without a value, by position. The message cannot tell them from absent ones. */
     Map<String, JsonNode> emptyConditions() {
         return emptyConditions;
+    }
+
+    /** The positions of the items of a mapping whose field {@code name} contradicts their key. */
+    Set<String> ignoredNames() {
+        return ignoredNames;
+    }
+
+    /** Describes the parts that members below {@code FeatureLevel.APPLICATIONS} cannot read. */
+    Set<String> newFeatures() {
+        return newFeatures;
     }
 
     TrafficPolicy read(JsonNode tree) {
@@ -88,6 +110,9 @@ final class PolicyReader {
     private void field(String path, JsonNode value, PolicyFields.Field field, Message.Builder target) {
         FieldDescriptor descriptor = field.descriptor();
         boolean part = descriptor.isRepeated() || descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        if (NEW_FIELDS.contains(descriptor.getFullName())) {
+            newFeatures.add(path);
+        }
         if (field.isRestriction() && (value.isNull() || (value.isArray() && value.isEmpty()))) {
             problems.add(path, "is empty (expected: a value; to lift this restriction, remove the field)");
             return;
@@ -206,6 +231,9 @@ final class PolicyReader {
                 }
             } else if (isMapping(place, rest)) {
                 message(place, rest, item);
+                if (rest.has("name") && !rest.path("name").asText().equals(entry.getKey())) {
+                    ignoredNames.add(place);
+                }
             }
             item.setField(item.getDescriptorForType().findFieldByName("name"), entry.getKey());
             target.addRepeatedField(descriptor, item.build());
@@ -246,16 +274,26 @@ final class PolicyReader {
             return null;
         }
         String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
-        if (text.length() > LONGEST || text.chars().anyMatch(c -> Character.isISOControl(c) || isSurrogate((char) c))) {
+        if (text.length() > LONGEST || text.codePoints().anyMatch(PolicyReader::isUnprintable)) {
             problems.add(path, describe(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
+        }
+        if (text.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            newFeatures.add("emoji in " + path);
+            if (!FREE_TEXT.matcher(path).matches()) {
+                problems.add(
+                        path,
+                        describe(value)
+                                + " (expected: no emoji or other character above U+FFFF; percent-encode it in a path or query)");
+                return null;
+            }
         }
         return text;
     }
 
-    /** Rejects UTF-16 surrogates: protobuf cannot encode unpaired ones, and routing has no use for pairs. */
-    private static boolean isSurrogate(char c) {
-        return Character.isSurrogate(c);
+    /** Protobuf cannot encode a surrogate that is not part of a pair. */
+    private static boolean isUnprintable(int codePoint) {
+        return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
     }
 
     private @Nullable Long time(String path, JsonNode value) {

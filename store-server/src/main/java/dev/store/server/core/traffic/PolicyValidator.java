@@ -251,6 +251,7 @@ final class PolicyValidator {
             requireUnique(path, policy.getFailoverZones(i), zones);
         }
         rules.time("slowStart", policy.getSlowStartMs(), HOUR_MS);
+        rules.time("connectionIdleTimeout", policy.getConnectionIdleTimeoutMs(), 24 * HOUR_MS);
         if (policy.hasTls()) {
             encryption();
         }

@@ -190,6 +190,11 @@ public final class ResolvedPolicy {
             if (conditions == null) {
                 continue;
             }
+            if (paths.stream().skip(1).anyMatch(path -> path.kind() == PathCondition.Kind.REGEX)) {
+                notes.add(
+                        label + " and route " + outer.action().getName()
+                                + " both have a pathRegex, so the former can also match text in the query; write [^?] instead of a dot");
+            }
             List<String> followed = new ArrayList<>(outer.followed());
             followed.add(label);
             followed.addAll(next.followed());

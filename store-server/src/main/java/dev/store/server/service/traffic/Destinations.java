@@ -148,6 +148,7 @@ final class Destinations {
                     + ", because the target has its own tls");
             identity = "";
         } else if (rules.getTls().getMode() == Encryption.ENCRYPTION_PERMISSIVE
+                && !CallerRules.isEnforced(rules)
                 && ports.stream().anyMatch(own -> own.stream().noneMatch(PortProtocols::isEncrypted))) {
             notes.add("callers present no certificate to " + target.getService()
                     + " until every instance has an https or grpcs port, or tls.mode is mutual");

@@ -1,6 +1,5 @@
 package dev.store.server.service.traffic;
 
-import dev.store.api.traffic.RequestPaths;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.v1.GatewayExplainResponse;
 import dev.store.api.v1.GatewayListener;
@@ -10,11 +9,13 @@ import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficStep;
 import dev.store.api.v1.TrafficTarget;
+import dev.store.server.core.gateway.AmbiguousPath;
 import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.Listeners;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.HostPatterns;
+import dev.store.server.core.traffic.PolicyWarnings;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.service.traffic.RouteExplainer.ExplainedCall;
 import java.util.Comparator;
@@ -68,12 +69,18 @@ final class GatewayExplainer {
         for (EffectiveRoute route : EffectiveRoute.of(spec)) {
             ResolvedPolicy resolved = targets.resolve(route);
             notes.addAll(resolved.notes());
+            PolicyWarnings.ofRoute(
+                    route.position(), route.asPolicy().getRoutes(0), spec.getKeepDoubleSlashes(), notes::add);
             targets.destinations(route, resolved, "").notesOfAll(notes);
             if (GatewayCertificates.nameFor(spec, route.host()).equals(GatewayCertificates.SELF_SIGNED)) {
                 notes.add("clients do not trust a self-signed certificate; use it only for tests");
             }
             resolved.followed().forEach(this::noteClaimMatches);
         }
+        spec.getListenersList().stream()
+                .filter(listener -> Listeners.lacksIpv4(spec, listener))
+                .forEach(listener -> notes.add("port " + listener.getPort()
+                        + " accepts only IPv6; for IPv4, add a listener on 0.0.0.0 with the same port"));
         spec.getIssuersList().stream()
                 .filter(issuer -> issuer.getJwksUrl().startsWith("http:"))
                 .forEach(issuer -> notes.add("the keys of " + issuer.getName()
@@ -112,7 +119,7 @@ final class GatewayExplainer {
             seen.putHeaders("x-forwarded-proto", listener.getProtocol());
         }
         return new ExplainedCall(
-                seen.setHost(new ExplainedCall(seen.build()).authority()).build());
+                seen.setHost(new ExplainedCall(seen.build()).authority()).build(), spec.getKeepDoubleSlashes());
     }
 
     private void follow(ExplainedCall call, GatewayListener listener) {
@@ -132,8 +139,7 @@ final class GatewayExplainer {
                 .filter(name -> HostPatterns.covers(name, authority))
                 .min(HostPatterns.NARROWEST_FIRST)
                 .orElse(""));
-        if (!response.getHost().isEmpty()
-                && RequestPaths.normalize(path(call)).matches(Listeners.DISGUISED_DOT_SEGMENT)) {
+        if (!response.getHost().isEmpty() && call.normalPath().matches(Listeners.DISGUISED_DOT_SEGMENT)) {
             respond(BAD_REQUEST, "the path has an escaped dot segment with parameters");
             return;
         }
@@ -155,6 +161,10 @@ final class GatewayExplainer {
 
     /** Tries a route, and returns whether it matches. */
     private boolean tryRoute(EffectiveRoute route, ExplainedCall call) {
+        if (AmbiguousPath.of(route).stream().anyMatch(path -> path.matches(call.normalPath()))) {
+            respond(BAD_REQUEST, "only its double slashes keep the path from matching the route " + route.label());
+            return true;
+        }
         EffectiveRoute preflight = route.preflight();
         boolean isPreflight = preflight != null && step(preflight, call).getMatched();
         TrafficStep step = step(preflight != null && isPreflight ? preflight : route, call);
@@ -217,13 +227,13 @@ final class GatewayExplainer {
                     .ifPresent(destination::setAuthorization);
             response.addDestinations(destination);
         }
-        long idleOfTarget =
-                route.route().hasIdleTimeoutMs() ? 0 : flat.action().getRules().getIdleTimeoutMs();
+        boolean idleOfTarget =
+                !route.route().hasIdleTimeoutMs() && flat.action().getRules().hasIdleTimeoutMs();
         response.setTargetNamespace(route.namespace(targets.namespace()))
                 .setForwardedPath(forwarded.path())
                 .setRules(flat.action().getRules())
                 .setMaxRequestSize(route.maxRequestSize())
-                .setIdleTimeoutMs(idleOfTarget > 0 ? idleOfTarget : route.idleTimeoutMs());
+                .setIdleTimeoutMs(idleOfTarget ? flat.action().getRules().getIdleTimeoutMs() : route.idleTimeoutMs());
         if (flat.action().hasMirror()) {
             notes.add("a copy goes to " + flat.action().getMirror().getService());
         }

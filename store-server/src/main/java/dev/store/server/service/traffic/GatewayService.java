@@ -22,11 +22,13 @@ import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.gateway.GatewayParser;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.gateway.StoredGateway;
+import dev.store.server.core.gateway.TokenChecks;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.ServerServiceDefinition;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,6 +47,9 @@ final class GatewayService {
     private static final MethodPermission<GatewayExplainRequest> EXPLAIN =
             MethodPermission.reads((permissions, caller, request) ->
                     permissions.require(GatewayParser.readPermission(caller.namespace(), request.getGateway())));
+
+    private static final String KEYS_DISCARDED = "this version changes the issuers, so proxies discard their keys,"
+            + " and refuse valid tokens while a jwksUrl is unreachable";
 
     private final GatewayParser parser;
     private final GatewayView gateways;
@@ -122,8 +127,12 @@ final class GatewayService {
                             .setSpec(parser.read(name, ConfigType.CONFIG_TYPE_YAML, request.getContentBytes()))
                             .build();
             GatewayTargets targets = new GatewayTargets(caller.namespace(), policies, services, filter, proxy);
+            GatewayVersion current = gateways.versionFor(proxy, caller.namespace(), name);
+            boolean losesKeys =
+                    current != null && TokenChecks.of(current.getSpec()).losesKeysTo(TokenChecks.of(version.getSpec()));
             return new GatewayExplainer(version.getSpec(), targets)
                     .explain(call, request.getPort())
+                    .addAllNotes(losesKeys ? List.of(KEYS_DISCARDED) : List.of())
                     .setHeader(context.headers().at(revision))
                     .setVersion(version.getVersion())
                     .build();

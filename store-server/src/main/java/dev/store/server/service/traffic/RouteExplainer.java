@@ -25,6 +25,7 @@ import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.canary.CanaryVersion;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.FlatRoute;
 import dev.store.server.core.traffic.HostTable;
 import dev.store.server.core.traffic.PolicyParser;
@@ -59,7 +60,17 @@ final class RouteExplainer {
     }
 
     /** The call that an explain request describes. */
-    record ExplainedCall(TrafficExplainRequest request) implements TrafficCall {
+    record ExplainedCall(
+            TrafficExplainRequest request, @Override boolean keepsDoubleSlashes) implements TrafficCall {
+        ExplainedCall(TrafficExplainRequest request) {
+            this(request, false);
+        }
+
+        /** The path without the query, as routes see it. */
+        String normalPath() {
+            return RequestPaths.normalize(path().split("\\?", 2)[0], keepsDoubleSlashes);
+        }
+
         @Override
         public String path() {
             return request.getPath();
@@ -78,7 +89,7 @@ final class RouteExplainer {
         /** This call as a route forwards it. */
         ExplainedCall forwardedBy(FlatRoute route) {
             return new ExplainedCall(request.toBuilder()
-                    .setPath(route.change().apply(RequestPaths.normalize(path().split("\\?", 2)[0])))
+                    .setPath(route.change().apply(normalPath()))
                     .build());
         }
 
@@ -262,7 +273,8 @@ final class RouteExplainer {
                 : String.join(" or ", policy.getTls().getNamesList());
         return (all
                         ? "tls mutual: callers present certificates, and instances present"
-                        : "tls permissive: callers with a certificate use TLS once all instances offer it,"
+                        : "tls permissive: callers with a certificate use TLS"
+                                + (CallerRules.isEnforced(policy) ? "," : " once all instances offer it,")
                                 + " and instances present")
                 + " a certificate for " + names + "; not applied by the Java client";
     }

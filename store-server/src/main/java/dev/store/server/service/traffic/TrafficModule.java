@@ -43,6 +43,7 @@ public final class TrafficModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
+        parser.upgradeCheck().open(context.replica(), context.records());
         RouteExplainer explainer = new RouteExplainer(parser, policies, services, context.authorizer());
         PolicyWatches opened = new PolicyWatches(policies, context);
         policies.listen(opened);

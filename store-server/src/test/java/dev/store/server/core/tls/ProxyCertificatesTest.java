@@ -7,6 +7,7 @@ import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
 import dev.store.server.testing.TestCa;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,5 +131,22 @@ class ProxyCertificatesTest {
                         .pem())
                 .isEmpty();
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("proxies accept revoked certificates"));
+    }
+
+    @Test
+    void aRenewalThatEnvoyOrClientsWouldRefuseIsReportedAndThePreviousPairStays() throws IOException {
+        try (ProxyCertificates certificates = open()) {
+            write("edge", ca.issue("CN=edge", builder -> builder.algorithm(CertificateBuilder.Algorithm.ed25519)));
+            assertThat(certificates.reload()).isFalse();
+            assertThat(certificates.problems().toString()).contains("a key that Envoy cannot use");
+
+            write(
+                    "edge",
+                    ca.issue(
+                            "CN=edge",
+                            builder -> builder.notBefore(Instant.now().plus(Duration.ofHours(1)))));
+            assertThat(certificates.reload()).isFalse();
+            assertThat(certificates.problems().toString()).contains("is not valid before");
+        }
     }
 }

@@ -95,8 +95,8 @@ class ExplainAuthorizationTest extends OneNode {
     }
 
     @Test
-    void permissiveCallersHaveNoIdentityUntilAllInstancesOfferTls() {
-        String permissive = RULES.replace("mutual", "permissive");
+    void permissiveCallersHaveNoIdentityUntilAllInstancesOfferTlsOrRulesAreEnforced() {
+        String permissive = RULES.replace("mutual", "permissive").replace("  allow:", "  mode: observe\n  allow:");
         register("a", "https");
         assertThat(explain(permissive, "shop", "POST", "/pay/1")
                         .getAuthorization()
@@ -104,6 +104,10 @@ class ExplainAuthorizationTest extends OneNode {
                 .isTrue();
 
         register("b", "http");
+        assertThat(explain(permissive.replace("observe", "enforce"), "shop", "POST", "/pay/1")
+                        .getAuthorization()
+                        .getAllowed())
+                .isTrue();
         assertThat(explain(permissive, "shop", "POST", "/pay/1")
                         .getAuthorization()
                         .getReason())

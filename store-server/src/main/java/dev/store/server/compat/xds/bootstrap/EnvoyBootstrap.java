@@ -3,7 +3,6 @@ package dev.store.server.compat.xds.bootstrap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsTelemetry;
-import dev.store.server.compat.xds.resource.HostAddresses;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
@@ -40,6 +39,7 @@ final class EnvoyBootstrap {
         SidecarPorts.write(request, metadata);
         if (!request.getGateway().isEmpty()) {
             metadata.put(NodeInfo.GATEWAY, request.getGateway()).remove("listen");
+            OverloadManager.add(file);
         }
         file.set("node", node);
         ObjectNode dynamic = file.putObject("dynamic_resources");
@@ -110,8 +110,7 @@ final class EnvoyBootstrap {
         cluster.useHttp2();
         if (TelemetryOptions.usesTls(given)) {
             String ca = given.getOtlpCaFile().isEmpty() ? XdsBootstrapFile.SYSTEM : given.getOtlpCaFile();
-            cluster.useTls(ca, List.of(collector.host()))
-                    .put("sni", HostAddresses.isLiteral(collector.host()) ? "" : collector.host());
+            cluster.useTls(ca, List.of(collector.host()));
         }
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.store.api.internal.Sha256;
+import dev.store.server.compat.xds.resource.HttpOptions;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.Router;
@@ -12,11 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Adds the Prometheus endpoint to Envoy's bootstrap file. Envoy serves metrics only on its admin interface, which can also stop the
+ * Adds {@code /metrics} and {@code /ready} to Envoy's bootstrap file. Envoy serves metrics only on its admin interface, which can also stop the
  * proxy. That interface therefore listens on a private Unix socket, and a listener forwards one fixed request to it. The listener is
  * static, so it does not depend on any policy.
  */
 public final class MetricsListener {
+    /**
+     * An empty cluster that a member sends once a proxy has accepted its listeners and routes. Envoy's own readiness is not enough: it also
+     * turns true when the proxy gives up waiting for its configuration.
+     */
+    public static final String READY_CLUSTER = "store+ready";
+
     private static final String ADMIN_CLUSTER = "store+admin";
     private static final int OWNER_ONLY = 0b110_000_000;
     private static final int ID_BYTES = 8;
@@ -44,7 +51,9 @@ public final class MetricsListener {
         ObjectNode listener = file.withArray("/static_resources/listeners")
                 .addObject()
                 .put("name", "store+metrics")
-                .put("enable_reuse_port", false);
+                .put("enable_reuse_port", false)
+                .put("bypass_overload_manager", true)
+                .put("ignore_global_conn_limit", true);
         listener.withObject("/address/socket_address")
                 .put("address", listen.host())
                 .put("port_value", listen.port());
@@ -53,7 +62,12 @@ public final class MetricsListener {
                 "envoy.filters.network.http_connection_manager",
                 HttpConnectionManager.getDescriptor());
         manager.put("stat_prefix", "metrics");
-        filter(manager.putArray("http_filters"), "envoy.filters.http.router", Router.getDescriptor());
+        manager.putObject("http_protocol_options")
+                .put("accept_http_10", true)
+                .put("default_host_for_http_10", HttpOptions.NO_HOST);
+        ArrayNode filters = manager.putArray("http_filters");
+        readiness(filters.addObject());
+        filter(filters, "envoy.filters.http.router", Router.getDescriptor());
         ObjectNode host = manager.withObject("/route_config/virtual_hosts/0").put("name", "metrics");
         host.putArray("domains").add("*");
         route(host.putArray("routes").addObject());
@@ -63,6 +77,21 @@ public final class MetricsListener {
         labels.addObject().put("tag_name", "target_namespace").put("regex", "^cluster\\.(([^/]+)/)");
         labels.addObject().put("tag_name", "target_service").put("regex", "^cluster\\.[^/]+/(([^/]+)/)");
         labels.addObject().put("tag_name", "target_detail").put("regex", "^cluster\\.[^/]+/[^/]+/(([^;]*);\\.)");
+    }
+
+    /** The filter responds with 503 while the cluster is missing, and once {@code store xds drain} has failed the health check. */
+    private static void readiness(ObjectNode filter) {
+        ObjectNode check = filter.put("name", "envoy.filters.http.health_check")
+                .putObject("typed_config")
+                .put("@type", StaticCluster.TYPES + "envoy.extensions.filters.http.health_check.v3.HealthCheck")
+                .put("pass_through_mode", false);
+        check.withObject("/headers/0")
+                .put("name", ":path")
+                .putObject("string_match")
+                .put("exact", "/ready");
+        check.putObject("cluster_min_healthy_percentages")
+                .putObject(READY_CLUSTER)
+                .put("value", 0);
     }
 
     private static String defaultSocket(ObjectNode file) {

@@ -62,6 +62,14 @@ final class StaticCluster {
                 .put("name", "envoy.transport_sockets.tls")
                 .putObject("typed_config")
                 .put("@type", TYPES + UpstreamTlsContext.getDescriptor().getFullName());
+        tls.withObject("/common_tls_context/tls_params").put("tls_maximum_protocol_version", "TLSv1_3");
+        if (names.stream().noneMatch(HostAddresses::isLiteral)) {
+            if (names.size() == 1) {
+                tls.put("sni", names.get(0));
+            } else {
+                tls.put("auto_host_sni", true).put("max_session_keys", 0);
+            }
+        }
         ObjectNode valid = tls.withObject("/common_tls_context/validation_context");
         valid.putObject("trusted_ca")
                 .put(

@@ -5,6 +5,7 @@ import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.UInt32Value;
 import dev.store.api.v1.GatewayCors;
+import dev.store.api.v1.GatewaySpec;
 import dev.store.server.compat.xds.resource.ApiListenerBuilder;
 import dev.store.server.compat.xds.resource.RateLimitFilters;
 import dev.store.server.compat.xds.v3.Buffer;
@@ -25,9 +26,10 @@ import dev.store.server.compat.xds.v3.MutationRules;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.StringMatcher;
+import dev.store.server.core.gateway.AmbiguousPath;
+import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.Listeners;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +48,17 @@ final class GatewayFilters {
     private static final List<String> CORS_METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
     private static final List<String> CORS_HEADERS = List.of("authorization", "content-type");
 
+    private static final String ALLOW_ORIGIN = "access-control-allow-origin";
+
+    /** The headers from which web frameworks rebuild the client's URL. Envoy itself handles {@code x-forwarded-proto}. */
+    private static final List<String> FORWARDED = List.of(
+            "forwarded",
+            "x-forwarded-host",
+            "x-forwarded-port",
+            "x-forwarded-prefix",
+            "x-forwarded-scheme",
+            "x-forwarded-ssl");
+
     private GatewayFilters() {}
 
     /**
@@ -56,16 +69,25 @@ final class GatewayFilters {
     static List<HttpFilter> all() {
         List<HttpFilter> filters = new ArrayList<>(List.of(
                 ApiListenerBuilder.filter(HEADERS, HeaderMutation.getDefaultInstance()),
-                ApiListenerBuilder.filter(CORS, Cors.getDefaultInstance()),
-                discovered(GatewayRateLimits.BY_ADDRESS, LocalRateLimit.getDefaultInstance()),
-                discovered(JwtFilter.NAME, JwtAuthentication.getDefaultInstance()),
-                discovered(GatewayRateLimits.OTHERS, LocalRateLimit.getDefaultInstance())));
+                ApiListenerBuilder.filter(CORS, Cors.getDefaultInstance())));
+        filters.addAll(limits(GatewayRateLimits.BEFORE_TOKEN));
+        filters.add(discovered(JwtFilter.NAME, JwtAuthentication.getDefaultInstance()));
+        filters.addAll(limits(GatewayRateLimits.BEFORE_POLICY));
         filters.addAll(RateLimitFilters.filters());
+        filters.addAll(limits(GatewayRateLimits.AFTER_POLICY));
         filters.add(ApiListenerBuilder.filter(BUFFER, buffer(1)).toBuilder()
                 .setDisabled(true)
                 .build());
         filters.add(ApiListenerBuilder.filter(ApiListenerBuilder.FAULT, HTTPFault.getDefaultInstance()));
         return filters;
+    }
+
+    private static List<HttpFilter> limits(List<String> names) {
+        return names.stream()
+                .map(name -> discovered(name, LocalRateLimit.getDefaultInstance()).toBuilder()
+                        .setDisabled(true)
+                        .build())
+                .toList();
     }
 
     /** A filter whose configuration is a resource of its own (ECDS). Until it has one, Envoy responds with 500. */
@@ -78,13 +100,20 @@ final class GatewayFilters {
                 .build();
     }
 
-    /** Removes headers from every request, before any other filter sees them. */
-    static void removeOnArrival(RouteConfiguration.Builder routes, Collection<String> headers) {
-        if (!headers.isEmpty()) {
-            HeaderMutationPerRoute.Builder removal = HeaderMutationPerRoute.newBuilder();
-            headers.stream().flatMap(GatewayFilters::spellings).forEach(header -> removal.getMutationsBuilder()
-                    .addRequestMutations(
-                            MutationRules.HeaderMutation.newBuilder().setRemove(header)));
+    /** Removes the headers that no client may set from every request, before any other filter sees them. */
+    static void removeOnArrival(RouteConfiguration.Builder routes, GatewaySpec spec) {
+        HeaderMutationPerRoute.Builder removal = HeaderMutationPerRoute.newBuilder();
+        Stream.concat(
+                        EffectiveRoute.claimHeaders(spec).stream(),
+                        spec.getTrustedHops() == 0 ? FORWARDED.stream() : Stream.empty())
+                .flatMap(GatewayFilters::spellings)
+                .map(header -> MutationRules.HeaderMutation.newBuilder()
+                        .setRemove(header)
+                        .build())
+                .forEach(header -> removal.getMutationsBuilder()
+                        .addRequestMutations(header)
+                        .addRequestTrailersMutations(header));
+        if (removal.hasMutations()) {
             routes.putTypedPerFilterConfig(HEADERS, Any.pack(removal.build()));
         }
     }
@@ -103,6 +132,20 @@ final class GatewayFilters {
         route.getMatchBuilder().getSafeRegexBuilder().setRegex(Listeners.DISGUISED_DOT_SEGMENT);
         return route.setDirectResponse(DirectResponseAction.newBuilder().setStatus(BAD_REQUEST))
                 .build();
+    }
+
+    /** A route that responds with 400 to an {@link AmbiguousPath}. */
+    static Route refuse(AmbiguousPath path) {
+        Route.Builder route = refuseDisguisedDotSegments().toBuilder();
+        route.getMatchBuilder().getSafeRegexBuilder().setRegex(path.merged());
+        route.getMatchBuilder()
+                .addHeadersBuilder()
+                .setName(":path")
+                .setInvertMatch(true)
+                .getStringMatchBuilder()
+                .getSafeRegexBuilder()
+                .setRegex(path.written() + "(\\?.*)?");
+        return route.build();
     }
 
     /** Turns a route into one that responds with 413 to the requests whose Content-Length is above a limit. */
@@ -128,6 +171,14 @@ final class GatewayFilters {
         return Buffer.newBuilder()
                 .setMaxRequestBytes(UInt32Value.of((int) bytes))
                 .build();
+    }
+
+    /** Keeps a service or its policy from admitting further origins. The CORS filter adds its own header afterwards. */
+    static void dropAllowedOrigin(Route.Builder route) {
+        List<HeaderValueOption> others = route.getResponseHeadersToAddList().stream()
+                .filter(header -> !header.getHeader().getKey().equalsIgnoreCase(ALLOW_ORIGIN))
+                .toList();
+        route.clearResponseHeadersToAdd().addAllResponseHeadersToAdd(others).addResponseHeadersToRemove(ALLOW_ORIGIN);
     }
 
     static void allowOrigins(Route.Builder route, GatewayCors cors) {
@@ -162,7 +213,7 @@ final class GatewayFilters {
                 .getStringMatchBuilder()
                 .getSafeRegexBuilder()
                 .setRegex(origins);
-        setResponseHeader(route, "access-control-allow-origin", "%REQ(origin)%");
+        setResponseHeader(route, ALLOW_ORIGIN, "%REQ(origin)%");
         if (cors.getCredentials()) {
             setResponseHeader(route, "access-control-allow-credentials", "true");
         }

@@ -9,6 +9,8 @@ import dev.store.api.v1.GatewayHost;
 import dev.store.api.v1.GatewayListener;
 import dev.store.api.v1.GatewaySpec;
 import dev.store.server.compat.xds.resource.ApiListenerBuilder;
+import dev.store.server.compat.xds.resource.ChainSelector;
+import dev.store.server.compat.xds.resource.HttpOptions;
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.v3.Address;
 import dev.store.server.compat.xds.v3.CommonTlsContext;
@@ -16,8 +18,6 @@ import dev.store.server.compat.xds.v3.CoreProtocol;
 import dev.store.server.compat.xds.v3.DownstreamTlsContext;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
-import dev.store.server.compat.xds.v3.FilterChainMatch;
-import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
 import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.Listener;
@@ -34,8 +34,7 @@ import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.Listeners;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.settings.Endpoint;
-import java.util.Map;
-import java.util.SortedSet;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -86,28 +85,16 @@ final class GatewayListenerBuilder {
                 .setName("envoy.filters.listener.tls_inspector")
                 .setTypedConfig(Any.pack(TlsInspector.getDefaultInstance()));
         // One chain for each certificate, so that a missing or changed certificate affects only its own hosts.
-        serverNames(spec)
-                .forEach((certificate, names) -> result.addFilterChains(chain(certificate, http)
-                        .setFilterChainMatch(FilterChainMatch.newBuilder().addAllServerNames(names))));
-        GatewayHost fallback = spec.getHostsList().stream()
-                .filter(host -> host.getNamesList().contains(HostPatterns.ANY))
-                .findFirst()
-                .orElse(spec.getHosts(0));
-        return result.addFilterChains(chain(GatewayCertificates.nameFor(spec, fallback), http))
-                .build();
-    }
-
-    /** The host names of each certificate. */
-    private static Map<String, SortedSet<String>> serverNames(GatewaySpec spec) {
-        Map<String, SortedSet<String>> names = new TreeMap<>();
+        SortedMap<String, String> certificates = new TreeMap<>();
+        certificates.put(HostPatterns.ANY, GatewayCertificates.nameFor(spec, spec.getHosts(0)));
         for (GatewayHost host : spec.getHostsList()) {
-            host.getNamesList().stream()
-                    .filter(name -> !name.equals(HostPatterns.ANY))
-                    .forEach(name -> names.computeIfAbsent(
-                                    GatewayCertificates.nameFor(spec, host), certificate -> new TreeSet<>())
-                            .add(name));
+            host.getNamesList().forEach(name -> certificates.put(name, GatewayCertificates.nameFor(spec, host)));
         }
-        return names;
+        new TreeSet<>(certificates.values())
+                .forEach(certificate ->
+                        result.addFilterChains(chain(certificate, http).setName(certificate)));
+        return result.setFilterChainMatcher(ChainSelector.byServerName(certificates))
+                .build();
     }
 
     private static FilterChain.Builder chain(String certificate, Filter http) {
@@ -134,7 +121,7 @@ final class GatewayListenerBuilder {
                 .setUseRemoteAddress(BoolValue.of(true))
                 .setXffNumTrustedHops(spec.getTrustedHops())
                 .setNormalizePath(BoolValue.of(true))
-                .setMergeSlashes(true)
+                .setMergeSlashes(!spec.getKeepDoubleSlashes())
                 .setPathWithEscapedSlashesAction(
                         spec.getAllowEscapedSlashes()
                                 ? HttpConnectionManager.PathWithEscapedSlashesAction.KEEP_UNCHANGED
@@ -143,8 +130,13 @@ final class GatewayListenerBuilder {
                 .setRequestHeadersTimeout(HEADERS_TIMEOUT)
                 .setCommonHttpProtocolOptions(
                         CoreProtocol.HttpProtocolOptions.newBuilder().setIdleTimeout(Durations.fromMillis(idleMs)))
-                .setHttpProtocolOptions(Http1ProtocolOptions.newBuilder().setAcceptHttp10(true))
+                .setHttpProtocolOptions(HttpOptions.downstream())
                 .setHttp2ProtocolOptions(HTTP2);
+        // No client is internal. Before 1.33, Envoy obeyed the x-envoy-* headers of all private addresses.
+        manager.getInternalAddressConfigBuilder()
+                .addCidrRangesBuilder()
+                .setAddressPrefix("0.0.0.0")
+                .setPrefixLen(UInt32Value.of(32));
         if (listener.getRedirectToHttps()) {
             manager.setStripAnyHostPort(true).setRouteConfig(redirect(Listeners.redirectPort(spec, listener)));
         } else {

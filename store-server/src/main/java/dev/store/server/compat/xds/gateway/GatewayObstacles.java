@@ -15,6 +15,10 @@ import java.util.stream.Stream;
  * otherwise appear to run the gateway.
  */
 public final class GatewayObstacles {
+    /** The obstacle of a proxy that only claims to run a gateway. No rollout counts such a proxy. */
+    public static final String FOREIGN =
+            "may not read the gateway, so it has no listeners; its user is not the gateway's identity";
+
     private GatewayObstacles() {}
 
     /**

@@ -3,6 +3,7 @@ package dev.store.server.compat.xds.gateway;
 import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.server.compat.xds.resource.EnvoyTraits;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
@@ -31,7 +32,11 @@ final class GatewayPlan {
 
     /** Determines the route table, so that proxies with equal inputs share one copy of it. */
     private record Inputs(
-            String namespace, GatewaySpec spec, Map<ServiceKey, Long> revisions, Map<ServiceKey, Boolean> grpcPorts) {}
+            String namespace,
+            EnvoyTraits envoy,
+            GatewaySpec spec,
+            Map<ServiceKey, Long> revisions,
+            Map<ServiceKey, Boolean> grpcPorts) {}
 
     private final GatewaySpec spec;
     private final NodeInfo nodeInfo;
@@ -100,14 +105,14 @@ final class GatewayPlan {
     VersionedResource routes(XdsResourceCache resources) {
         Map<ServiceKey, Long> revisions = new HashMap<>();
         policies.forEach((service, version) -> revisions.put(service, version.getRevision()));
-        Inputs inputs = new Inputs(nodeInfo.namespace(), spec, revisions, Map.copyOf(grpcPorts));
+        Inputs inputs = new Inputs(nodeInfo.namespace(), nodeInfo.envoy(), spec, revisions, Map.copyOf(grpcPorts));
         return resources.shared(ResourceKind.ROUTES, GatewayResources.ROUTES, inputs, this::routes);
     }
 
     private RouteConfiguration routes() {
         RouteConfiguration.Builder table =
                 RouteConfiguration.newBuilder().setName(GatewayResources.ROUTES).setIgnorePortInHostMatching(true);
-        GatewayFilters.removeOnArrival(table, EffectiveRoute.claimHeaders(spec));
+        GatewayFilters.removeOnArrival(table, spec);
         for (int i = 0; i < hosts.size(); i++) {
             VirtualHost.Builder host = table.addVirtualHostsBuilder()
                     .setName(spec.getHosts(i).getNames(0))

@@ -17,18 +17,36 @@ import dev.store.server.compat.xds.v3.RateLimitDescriptor;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import dev.store.server.core.gateway.EffectiveRoute;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Builds the two filters that hold the token buckets of a gateway's own rate limits. As in {@link RateLimitFilters}, a route
+ * Builds the filters that hold the token buckets of a gateway's own rate limits. As in {@link RateLimitFilters}, a route
  * only names its buckets in its metadata, so a new route table does not refill them.
+ *
+ * <p>Envoy does not return a token when a later bucket refuses the request, and chooses the order within one filter itself. Each limit
+ * of a request therefore has its own filter. The narrowest limit comes first, so that the requests that it refuses cost others nothing.
  */
 final class GatewayRateLimits {
 
-    static final String BY_ADDRESS = GatewayResources.PREFIX + "address-limits";
-    static final String OTHERS = GatewayResources.PREFIX + "limits";
+    private static final String BY_ADDRESS = "address-limits";
+    private static final String BY_HEADER = "header-limits";
+    private static final String SHARED = "limits";
+    private static final int LEVELS = 3;
+
+    static final List<String> BEFORE_TOKEN = filters(BY_ADDRESS, 0, LEVELS).toList();
+    static final List<String> BEFORE_POLICY =
+            Stream.concat(filters(BY_HEADER, 0, LEVELS), filters(SHARED, 0, 1)).toList();
+    static final List<String> AFTER_POLICY = filters(SHARED, 1, LEVELS).toList();
+    static final Set<String> NAMES = Stream.of(BEFORE_TOKEN, BEFORE_POLICY, AFTER_POLICY)
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableSet());
 
     private static final String METADATA = "store.gateway";
     private static final String BUCKET = "bucket";
@@ -42,42 +60,63 @@ final class GatewayRateLimits {
     /** Makes each request of a route take a token from the bucket of each of its limits. */
     static void enable(Route.Builder route, EffectiveRoute of) {
         Struct.Builder buckets = Struct.newBuilder();
-        slots(of)
-                .forEach((slot, limit) -> buckets.putFields(
-                        slot, Value.newBuilder().setStringValue(limit.bucket()).build()));
+        byFilter(of).forEach((filter, each) -> {
+            route.putTypedPerFilterConfig(filter, RateLimitFilters.ENABLED);
+            buckets.putFields(
+                    slot(filter, each.limit()),
+                    Value.newBuilder().setStringValue(each.bucket()).build());
+        });
         if (buckets.getFieldsCount() > 0) {
             route.getMetadataBuilder().putFilterMetadata(METADATA, buckets.build());
         }
     }
 
-    /**
-     * The limits of a route by their metadata key. Limits of the same kind share a key across routes, because Envoy looks
-     * up every key for every request.
-     */
-    private static Map<String, EffectiveRoute.Limit> slots(EffectiveRoute route) {
-        Map<String, EffectiveRoute.Limit> slots = new LinkedHashMap<>();
-        for (EffectiveRoute.Limit each : route.limits()) {
-            GatewayRateLimit limit = each.limit();
-            String kind = limit.getByClientAddress() ? ADDRESS : HEADER + ":" + limit.getByHeader();
-            slots.put(slots.size() + ":" + kind, each);
-        }
-        return slots;
+    private static Stream<String> filters(String kind, int fromLevel, int toLevel) {
+        return IntStream.range(fromLevel * Limits.GATEWAY_RATE_LIMITS, toLevel * Limits.GATEWAY_RATE_LIMITS)
+                .mapToObj(i -> GatewayResources.PREFIX + kind + (i == 0 ? "" : "." + i));
     }
 
-    /** The configuration of the filter {@link #BY_ADDRESS} or {@link #OTHERS}. */
+    /** The limits of a route by their filter. Among those of one kind and level, the smallest bucket comes first. */
+    private static Map<String, EffectiveRoute.Limit> byFilter(EffectiveRoute route) {
+        Map<String, EffectiveRoute.Limit> limits = new TreeMap<>();
+        route.limits().stream()
+                .sorted(Comparator.comparingInt(each -> capacity(each.limit())))
+                .forEachOrdered(each -> limits.put(
+                        filters(kind(each.limit()), each.level(), LEVELS)
+                                .filter(name -> !limits.containsKey(name))
+                                .findFirst()
+                                .orElseThrow(),
+                        each));
+        return limits;
+    }
+
+    private static int capacity(GatewayRateLimit limit) {
+        return limit.getBurst() == 0 ? limit.getRequests() : limit.getBurst();
+    }
+
+    private static String kind(GatewayRateLimit limit) {
+        return limit.getByClientAddress() ? BY_ADDRESS : limit.getByHeader().isEmpty() ? SHARED : BY_HEADER;
+    }
+
+    /** The metadata key of a limit. Routes share it, because Envoy looks up every key of a filter for every request. */
+    private static String slot(String filter, GatewayRateLimit limit) {
+        return filter + ":" + limit.getByHeader();
+    }
+
+    /** The configuration of one of the filters. */
     static TypedExtensionConfig configuration(String filter, GatewaySpec spec) {
         Map<String, GatewayRateLimit> bySlot = new TreeMap<>();
         Map<String, GatewayRateLimit> byBucket = new TreeMap<>();
         for (EffectiveRoute route : EffectiveRoute.of(spec)) {
-            slots(route).forEach((slot, each) -> {
-                if (each.limit().getByClientAddress() == filter.equals(BY_ADDRESS)) {
-                    bySlot.put(slot, each.limit());
-                    byBucket.put(each.bucket(), each.limit());
-                }
-            });
+            EffectiveRoute.Limit each = byFilter(route).get(filter);
+            if (each != null) {
+                bySlot.put(slot(filter, each.limit()), each.limit());
+                byBucket.put(each.bucket(), each.limit());
+            }
         }
         LocalRateLimit.Builder config = LocalRateLimit.newBuilder()
                 .setStatPrefix("gateway")
+                .setRateLimitedAsResourceExhausted(true)
                 .setMaxDynamicDescriptors(UInt32Value.of(Limits.GATEWAY_RATE_LIMIT_KEYS));
         bySlot.forEach((slot, limit) -> config.addRateLimits(actions(slot, limit)));
         byBucket.forEach((bucket, limit) -> addBuckets(config, bucket, limit));

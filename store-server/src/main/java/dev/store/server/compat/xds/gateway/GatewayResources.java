@@ -1,10 +1,11 @@
 package dev.store.server.compat.xds.gateway;
 
-import dev.store.api.Limits;
+import dev.store.api.v1.GatewayListener;
 import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficVersion;
+import dev.store.api.v1.XdsClient;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.RateLimitFilters;
@@ -19,8 +20,8 @@ import dev.store.server.compat.xds.sidecar.RouteTableAcks;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.GatewayCertificates;
+import dev.store.server.core.gateway.TokenChecks;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,9 @@ public final class GatewayResources implements ProxyResources {
      */
     static final String PREFIX = ProxySecrets.GATEWAY_PREFIX;
 
+    /** The name of the filter that verifies tokens. It fetches keys through clusters. */
+    public static final String JWT_FILTER = PREFIX + "jwt";
+
     static final String ROUTES = PREFIX + "routes";
 
     private static final String SELF_SIGNED = PREFIX + GatewayCertificates.SELF_SIGNED;
@@ -64,8 +68,10 @@ public final class GatewayResources implements ProxyResources {
     private final CanaryCandidate client;
     private final Predicate<ResourceName> isReadable;
 
-    /** The JWT requirements of this version and of earlier ones, whose routes the proxy uses until it has the new ones. */
-    private final Set<List<String>> requirements = new HashSet<>();
+    private TokenChecks currentChecks = TokenChecks.of(GatewaySpec.getDefaultInstance());
+
+    /** Also has the checks of earlier versions, whose routes the proxy uses until it has the new ones. */
+    private TokenChecks servedChecks = currentChecks;
 
     private GatewaySpec spec = GatewaySpec.getDefaultInstance();
     private final RouteTableAcks acks = new RouteTableAcks();
@@ -102,14 +108,31 @@ public final class GatewayResources implements ProxyResources {
         spec = next;
         // The previous version may have been at fault, and not the policies that were blamed.
         acks.clearRejection();
-        Set<String> issuers = new HashSet<>(Set.of(EffectiveRoute.NO_TOKEN));
-        spec.getIssuersList().forEach(issuer -> issuers.add(issuer.getName()));
-        boolean full = requirements.size() > Limits.GATEWAY_ROUTES;
-        requirements.removeIf(names -> full || !issuers.containsAll(names));
-        EffectiveRoute.of(spec).stream()
-                .map(EffectiveRoute::jwt)
-                .filter(names -> !names.isEmpty())
-                .forEach(requirements::add);
+        currentChecks = TokenChecks.of(spec);
+        servedChecks = servedChecks.followedBy(currentChecks);
+    }
+
+    @Override
+    public boolean dropPreviousFilters() {
+        boolean changed = !servedChecks.equals(currentChecks);
+        servedChecks = currentChecks;
+        return changed;
+    }
+
+    @Override
+    public boolean hasRouteTable() {
+        return !spec.getListenersList().stream().allMatch(GatewayListener::getRedirectToHttps);
+    }
+
+    @Override
+    public void describe(XdsClient.Builder description, NodeInfo current, Predicate<ResourceName> about) {
+        if (!current.envoy().isRecent()
+                && about.test(ResourceName.ofAll("", current.namespace()))
+                && spec.getIssuersList().stream()
+                        .flatMap(issuer -> issuer.getClaimHeadersMap().keySet().stream())
+                        .anyMatch(claim -> claim.contains("."))) {
+            description.addWarnings("passes on no claim that has a dot in its own name; upgrade Envoy to 1.40");
+        }
     }
 
     @Override
@@ -139,8 +162,8 @@ public final class GatewayResources implements ProxyResources {
         }
         return kind == ResourceKind.ROUTES
                 ? name.equals(ROUTES)
-                : Set.of(JwtFilter.NAME, GatewayRateLimits.BY_ADDRESS, GatewayRateLimits.OTHERS)
-                                .contains(name)
+                : name.equals(JwtFilter.NAME)
+                        || GatewayRateLimits.NAMES.contains(name)
                         || RateLimitFilters.NAMES.contains(name);
     }
 
@@ -157,7 +180,7 @@ public final class GatewayResources implements ProxyResources {
                                 kind, name, current, () -> GatewayListenerBuilder.of(current, listener)))
                         .orElse(null);
             case CLUSTER ->
-                current.getIssuersList().stream()
+                servedChecks.issuers().stream()
                         .filter(issuer -> !issuer.getJwksUrl().isEmpty()
                                 && JwtFilter.clusterName(issuer).equals(name))
                         .findFirst()
@@ -175,8 +198,8 @@ public final class GatewayResources implements ProxyResources {
             return resources.shared(
                     ResourceKind.FILTER,
                     name,
-                    List.of(spec.getIssuersList(), Set.copyOf(requirements)),
-                    () -> JwtFilter.configuration(spec.getIssuersList(), requirements));
+                    List.of(servedChecks, nodeInfo.envoy()),
+                    () -> JwtFilter.configuration(servedChecks, nodeInfo.envoy()));
         }
         if (name.startsWith(PREFIX)) {
             return resources.shared(ResourceKind.FILTER, name, spec, () -> GatewayRateLimits.configuration(name, spec));

@@ -15,7 +15,9 @@ import dev.store.server.compat.xds.v3.DirectResponseAction;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.RouteAction;
 import dev.store.server.compat.xds.v3.StringMatcher;
+import dev.store.server.core.gateway.AmbiguousPath;
 import dev.store.server.core.gateway.EffectiveRoute;
+import dev.store.server.core.gateway.Listeners;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.core.traffic.PathCondition;
 import dev.store.server.core.traffic.ResolvedPolicy;
@@ -73,6 +75,7 @@ final class GatewayRouteBuilder {
     /** The routes in order. */
     List<Route> routes() {
         List<Route> routes = new ArrayList<>();
+        AmbiguousPath.of(route).forEach(path -> routes.add(GatewayFilters.refuse(path)));
         EffectiveRoute preflight = route.preflight();
         if (preflight != null) {
             // The CORS filter responds, but only on a route that names a cluster.
@@ -119,6 +122,12 @@ final class GatewayRouteBuilder {
                 && (route.route().hasIdleTimeoutMs() || !each.getRoute().hasIdleTimeout())) {
             each.getRouteBuilder().setIdleTimeout(Durations.fromMillis(route.idleTimeoutMs()));
         }
+        if (route.route().hasIdleTimeoutMs()) {
+            RouteBuilder.overrideIdleTimeout(each);
+        }
+        if (each.getRedirect().getPortRedirect() != 0) {
+            Listeners.publicHttpsPort(route.gateway()).ifPresent(each.getRedirectBuilder()::setPortRedirect);
+        }
         if (!route.jwt().isEmpty()) {
             JwtFilter.require(each, route.jwt());
         }
@@ -130,7 +139,8 @@ final class GatewayRouteBuilder {
                     .getMatchBuilder()
                     .addHeadersBuilder()
                     .setName("upgrade")
-                    .setStringMatch(StringMatcher.newBuilder().setExact("websocket"));
+                    .setStringMatch(
+                            StringMatcher.newBuilder().setExact("websocket").setIgnoreCase(true));
             to.add(webSocket.build());
             GatewayFilters.limitSize(each, route.maxRequestSize());
         }
@@ -139,6 +149,7 @@ final class GatewayRouteBuilder {
 
     private void addWithCors(Route.Builder each, List<Route> to) {
         if (route.cors().getOriginsCount() > 0) {
+            GatewayFilters.dropAllowedOrigin(each);
             // The response names the request's origin, so caches must keep origins apart. Envoy does not say so itself.
             each.addResponseHeadersToAddBuilder()
                     .getHeaderBuilder()

@@ -3,13 +3,17 @@ package dev.store.server.compat.xds.gateway;
 import com.google.protobuf.Any;
 import com.google.protobuf.Empty;
 import com.google.protobuf.util.Durations;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.GatewayIssuer;
+import dev.store.server.compat.xds.resource.EnvoyTraits;
+import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
 import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.DataSource;
 import dev.store.server.compat.xds.v3.HttpUri;
 import dev.store.server.compat.xds.v3.JwksAsyncFetch;
 import dev.store.server.compat.xds.v3.JwtAuthentication;
+import dev.store.server.compat.xds.v3.JwtClaimToHeader;
 import dev.store.server.compat.xds.v3.JwtHeader;
 import dev.store.server.compat.xds.v3.JwtProvider;
 import dev.store.server.compat.xds.v3.JwtRequirement;
@@ -23,12 +27,16 @@ import dev.store.server.compat.xds.v3.TypedExtensionConfig;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.gateway.EffectiveRoute;
 import dev.store.server.core.gateway.KeySets;
+import dev.store.server.core.gateway.TokenChecks;
 import dev.store.server.core.records.HostAddress;
 import java.net.URI;
-import java.util.Collection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Builds Envoy's JWT filter, and the clusters through which it fetches key sets.
@@ -38,11 +46,14 @@ import java.util.TreeMap;
  */
 final class JwtFilter {
 
-    static final String NAME = GatewayResources.PREFIX + "jwt";
+    static final String NAME = GatewayResources.JWT_FILTER;
 
     private static final String SYSTEM_CAS = "/etc/ssl/certs/ca-certificates.crt";
     private static final long FETCH_TIMEOUT_SECONDS = 5;
     private static final long CACHE_MINUTES = 5;
+
+    /** Each dot in the name of a claim doubles its readings. With more dots, all of them are read alike. */
+    private static final int MIXED_DOTS = 4;
 
     private JwtFilter() {}
 
@@ -54,11 +65,10 @@ final class JwtFilter {
         route.putTypedPerFilterConfig(NAME, Any.pack(requirement));
     }
 
-    /** @param requirements the lists of issuers that routes may name */
-    static TypedExtensionConfig configuration(List<GatewayIssuer> issuers, Collection<List<String>> requirements) {
+    static TypedExtensionConfig configuration(TokenChecks checks, EnvoyTraits envoy) {
         JwtAuthentication.Builder filter = JwtAuthentication.newBuilder();
-        issuers.forEach(issuer -> filter.putProviders(issuer.getName(), provider(issuer)));
-        requirements.stream()
+        checks.issuers().forEach(issuer -> filter.putProviders(issuer.getName(), provider(issuer, envoy)));
+        checks.requirements().stream()
                 .sorted(Comparator.comparing(List::toString))
                 .forEach(names -> filter.putRequirementMap(String.join(",", names), requirement(names)));
         return TypedExtensionConfig.newBuilder()
@@ -82,7 +92,7 @@ final class JwtFilter {
         return result.build();
     }
 
-    private static JwtProvider provider(GatewayIssuer issuer) {
+    private static JwtProvider provider(GatewayIssuer issuer, EnvoyTraits envoy) {
         JwtProvider.Builder provider = JwtProvider.newBuilder()
                 .setIssuer(issuer.getIssuer())
                 .addAllAudiences(issuer.getAudiencesList())
@@ -92,9 +102,7 @@ final class JwtFilter {
                 .addFromHeaders(JwtHeader.newBuilder().setName("Authorization").setValuePrefix("Bearer "))
                 // Some clients copy the scheme from the token_type of their OAuth response.
                 .addFromHeaders(JwtHeader.newBuilder().setName("Authorization").setValuePrefix("bearer "));
-        new TreeMap<>(issuer.getClaimHeadersMap())
-                .forEach((claim, header) ->
-                        provider.addClaimToHeadersBuilder().setClaimName(claim).setHeaderName(header));
+        new TreeMap<>(issuer.getClaimHeadersMap()).forEach((claim, header) -> addClaim(provider, claim, header, envoy));
         if (issuer.getJwksUrl().isEmpty()) {
             return provider.setLocalJwks(DataSource.newBuilder().setInlineString(issuer.getJwks()))
                     .build();
@@ -104,14 +112,49 @@ final class JwtFilter {
                                 .setUri(issuer.getJwksUrl())
                                 .setCluster(clusterName(issuer))
                                 .setTimeout(Durations.fromSeconds(FETCH_TIMEOUT_SECONDS)))
-                        .setCacheDuration(Durations.fromMinutes(CACHE_MINUTES))
+                        .setCacheDuration(
+                                issuer.hasJwksCacheDurationMs()
+                                        ? Durations.fromMillis(issuer.getJwksCacheDurationMs())
+                                        : Durations.fromMinutes(CACHE_MINUTES))
                         // An issuer that is down must not keep the other routes from being served.
                         .setAsyncFetch(JwksAsyncFetch.newBuilder().setFastListener(true)))
                 .build();
     }
 
+    /** A dot leads into a nested object, or is part of a name. Envoy gets each reading, and skips those that a token lacks. */
+    private static void addClaim(JwtProvider.Builder provider, String claim, String header, EnvoyTraits envoy) {
+        provider.addClaimToHeadersBuilder().setClaimName(claim).setHeaderName(header);
+        if (!envoy.isRecent()) {
+            return;
+        }
+        long dots = claim.chars().filter(c -> c == '.').count();
+        for (List<String> path : dots > MIXED_DOTS ? List.of(List.of(claim)) : readings(claim)) {
+            if (path.size() <= dots && !path.contains("")) {
+                JwtClaimToHeader.Builder reading =
+                        provider.addClaimToHeadersBuilder().setHeaderName(header);
+                path.forEach(key -> reading.addClaimPathBuilder().setKey(key));
+            }
+        }
+    }
+
+    /** All ways to split a name at some of its dots. */
+    private static List<List<String>> readings(String claim) {
+        List<List<String>> paths = new ArrayList<>(List.of(List.of(claim)));
+        for (int dot = claim.indexOf('.'); dot >= 0; dot = claim.indexOf('.', dot + 1)) {
+            for (List<String> rest : readings(claim.substring(dot + 1))) {
+                paths.add(Stream.concat(Stream.of(claim.substring(0, dot)), rest.stream())
+                        .toList());
+            }
+        }
+        return paths;
+    }
+
+    /** The name depends only on the server, because a fetch fails if its cluster is removed, as it would be when an issuer is renamed. */
     static String clusterName(GatewayIssuer issuer) {
-        return ProxyResources.STATIC_CLUSTER + "jwks+" + issuer.getName();
+        URI url = URI.create(issuer.getJwksUrl());
+        String server = url.getScheme() + " " + url.getRawAuthority() + " " + issuer.getJwksCa();
+        byte[] hash = Sha256.newDigest().digest(server.getBytes(StandardCharsets.UTF_8));
+        return ProxyResources.STATIC_CLUSTER + "jwks+" + HexFormat.of().formatHex(hash, 0, Long.BYTES);
     }
 
     /** The cluster for the host of an issuer's key set. */
@@ -142,7 +185,9 @@ final class JwtFilter {
     }
 
     private static UpstreamTlsContext tls(GatewayIssuer issuer, String host, boolean isAddress) {
-        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder().setSni(isAddress ? "" : host);
+        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder()
+                .setCommonTlsContext(TransportSocketBuilder.proxyAsClient())
+                .setSni(isAddress ? "" : host);
         tls.getCommonTlsContextBuilder()
                 .getValidationContextBuilder()
                 .setTrustedCa(

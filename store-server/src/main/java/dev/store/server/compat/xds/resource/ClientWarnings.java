@@ -3,20 +3,33 @@ package dev.store.server.compat.xds.resource;
 import dev.store.api.v1.Encryption;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
+import dev.store.api.v1.TrafficValueMatch;
 import dev.store.server.core.traffic.CallerRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Describes the parts of traffic policies that an xDS client cannot apply, for {@code store xds clients}. */
 public final class ClientWarnings {
+    /** gRPC's limit on the attempts of a call (gRFC A44). */
+    private static final int GRPC_ATTEMPTS = 5;
+
+    private static final Pattern HIDDEN_FROM_GRPC = Pattern.compile("(?i)host|x-forwarded-proto|.*-bin");
+
     private static final Map<String, Predicate<TrafficRoute>> PROXY_FEATURES = Map.of(
             "idleTimeout",
             route -> route.getRules().getIdleTimeoutMs() > 0,
             "rateLimit",
             route -> route.getRules().hasRateLimit(),
+            "retry.perTryTimeout",
+            route -> route.getRules().getRetry().getPerTryTimeoutMs() > 0,
+            "retry.budgetPercent",
+            route -> route.getRules().getRetry().getBudgetPercent() > 0,
+            "retry.attempts above " + GRPC_ATTEMPTS,
+            route -> route.getRules().getRetry().getAttempts() > GRPC_ATTEMPTS,
             "redirect",
             TrafficRoute::hasRedirect,
             "rewrite",
@@ -84,9 +97,32 @@ public final class ClientWarnings {
                 .map(Map.Entry::getKey)
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return ignored.isEmpty()
-                ? List.of()
-                : List.of("gRPC clients ignore these parts of the policy of " + service + ": " + ignored);
+        List<String> warnings = new ArrayList<>();
+        if (routes.stream()
+                .flatMap(route -> route.getMatchesList().stream())
+                .anyMatch(match -> match.getQueryCount() > 0)) {
+            warnings.add("gRPC clients skip the matches with a query in the routes of " + service);
+        }
+        if (!ignored.isEmpty()) {
+            warnings.add("gRPC clients ignore these parts of the policy of " + service + ": " + ignored);
+        }
+        routes.stream()
+                .flatMap(route -> route.getMatchesList().stream())
+                .flatMap(match -> match.getHeadersList().stream())
+                .map(TrafficValueMatch::getName)
+                .filter(HIDDEN_FROM_GRPC.asMatchPredicate())
+                .distinct()
+                .forEach(header -> warnings.add(
+                        "gRPC clients treat the header " + header + " as absent in the routes of " + service));
+        return warnings;
+    }
+
+    /** The warnings about the release of a proxy. */
+    public static List<String> ofRelease(EnvoyTraits envoy) {
+        return envoy.isTooOld()
+                ? List.of("Envoy 1." + envoy.release() + " ignores some rate limits and options; upgrade it to 1."
+                        + EnvoyTraits.OLDEST_RELEASE + " or newer")
+                : List.of();
     }
 
     private static String certificateHint(NodeInfo nodeInfo) {

@@ -1,32 +1,47 @@
 package dev.store.server.compat.xds.resource;
 
-import com.google.protobuf.Any;
 import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
+import dev.store.api.traffic.RouteRules;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.TrafficBreaker;
+import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficTargetTls;
+import dev.store.server.compat.xds.resource.HttpOptions.Version;
 import dev.store.server.compat.xds.v3.ApiVersion;
 import dev.store.server.compat.xds.v3.CircuitBreakers;
 import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ConfigSource;
-import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
-import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
-import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.OutlierDetection;
 import dev.store.server.compat.xds.v3.Percent;
 import dev.store.server.compat.xds.v3.SelfConfigSource;
+import dev.store.server.compat.xds.v3.TcpKeepalive;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.traffic.PortProtocols;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds cluster resources (CDS), which say how the instances of a service or subset are called. */
 public final class ClusterBuilder {
-    private static final String HTTP = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+    /** Detects within a minute that the machine of an instance has vanished. gRPC servers would refuse HTTP/2 pings at this rate. */
+    private static final TcpKeepalive KEEPALIVE = TcpKeepalive.newBuilder()
+            .setKeepaliveTime(UInt32Value.of(30))
+            .setKeepaliveInterval(UInt32Value.of(10))
+            .setKeepaliveProbes(UInt32Value.of(3))
+            .build();
+
+    /** Shorter than the keep-alive timeouts of common servers, so that no request meets a connection that is being closed. */
+    private static final long APPLICATION_IDLE_MS = 1_000;
+
+    private static final int GATEWAY_BUFFER_BYTES = 32 * 1024;
+    private static final long CONNECT_MS = 5_000;
+    private static final long SHORTEST_CONNECT_MS = 250;
+    private static final long SHORTEST_TLS_CONNECT_MS = 1_000;
+    private static final long SHORTEST_SWEEP_MS = 1_000;
 
     /** Set explicitly, because clients apply a default limit if there is none. */
     private static final UInt32Value NO_LIMIT = UInt32Value.of(Integer.MAX_VALUE);
@@ -85,14 +100,38 @@ public final class ClusterBuilder {
             cluster.setCommonLbConfig(Cluster.CommonLbConfig.newBuilder()
                     .setHealthyPanicThreshold(Percent.newBuilder().setValue(service.protectPercent())));
         }
-        if (http2 || ports.stream().anyMatch(PortSelector::isHttp2)) {
-            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(http2)));
+        if (nodeInfo.isProxy()) {
+            Version mixed = ports.stream().anyMatch(PortSelector::isHttp2) ? Version.AS_CALLER : Version.HTTP1;
+            connections(
+                    cluster,
+                    http2 ? Version.HTTP2 : mixed,
+                    serviceState.policy(),
+                    nodeInfo.envoy().isGateway());
         }
         return cluster.build();
     }
 
+    private static void connections(Cluster.Builder cluster, Version version, TrafficPolicy policy, boolean isGateway) {
+        HttpOptions.upstream(cluster, version, policy, isGateway);
+        cluster.getUpstreamConnectionOptionsBuilder().setTcpKeepalive(KEEPALIVE);
+        if (isGateway) {
+            cluster.setPerConnectionBufferLimitBytes(UInt32Value.of(GATEWAY_BUFFER_BYTES));
+        }
+        // A failed connection is retried only if it fails before the call's timeout.
+        boolean tls = cluster.hasTransportSocket() || cluster.getTransportSocketMatchesCount() > 0;
+        long connectMs = Stream.concat(
+                        Stream.of(policy.getRules()),
+                        policy.getRoutesList().stream().map(route -> RouteRules.of(policy, route)))
+                .filter(rules -> rules.getTimeoutMs() > 0 && rules.getRetry().getAttempts() > 1)
+                .mapToLong(rules -> rules.getTimeoutMs() / rules.getRetry().getAttempts())
+                .reduce(CONNECT_MS, Math::min);
+        cluster.setConnectTimeout(
+                Durations.fromMillis(Math.max(connectMs, tls ? SHORTEST_TLS_CONNECT_MS : SHORTEST_CONNECT_MS)));
+    }
+
     /** The cluster by which a sidecar reaches its application. */
-    public static Cluster application(String name, dev.store.server.settings.Endpoint app, boolean http2) {
+    public static Cluster application(
+            String name, dev.store.server.settings.Endpoint app, boolean http2, TrafficPolicy policy) {
         Cluster.Builder cluster = Cluster.newBuilder()
                 .setName(name)
                 .setType(
@@ -115,9 +154,12 @@ public final class ClusterBuilder {
                 .getSocketAddressBuilder()
                 .setAddress(app.host())
                 .setPortValue(app.port());
-        if (http2) {
-            cluster.putTypedExtensionProtocolOptions(HTTP, Any.pack(protocol(true)));
-        }
+        TrafficPolicy withDefault = http2 || policy.hasConnectionIdleTimeoutMs()
+                ? policy
+                : policy.toBuilder()
+                        .setConnectionIdleTimeoutMs(APPLICATION_IDLE_MS)
+                        .build();
+        HttpOptions.upstream(cluster, http2 ? Version.HTTP2 : Version.HTTP1, withDefault, /* isGateway= */ false);
         return cluster.build();
     }
 
@@ -131,19 +173,6 @@ public final class ClusterBuilder {
             }
         }
         return ports;
-    }
-
-    /** If only some instances declare HTTP/2, each request keeps its caller's protocol, so gRPC calls still work. */
-    private static HttpProtocolOptions protocol(boolean allHttp2) {
-        HttpProtocolOptions.Builder options = HttpProtocolOptions.newBuilder();
-        if (allHttp2) {
-            options.getExplicitHttpConfigBuilder().setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
-        } else {
-            options.getUseDownstreamProtocolConfigBuilder()
-                    .setHttpProtocolOptions(Http1ProtocolOptions.getDefaultInstance())
-                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
-        }
-        return options.build();
     }
 
     private static CircuitBreakers circuitBreakers(ServiceState serviceState, NodeInfo nodeInfo) {
@@ -186,7 +215,8 @@ public final class ClusterBuilder {
         int percent = fromTrafficPolicy
                 ? serviceState.policy().getEjection().getMaxPercent()
                 : configured.getMaxEjectedPercent();
-        int errors = configured.getErrorPercent();
+        // gRPC ejects only above the threshold (gRFC A50).
+        int errors = Math.min(configured.getErrorPercent(), nodeInfo.isProxy() ? 100 : 99);
         OutlierDetection.Builder detection = OutlierDetection.newBuilder()
                 .setBaseEjectionTime(Durations.fromMillis(time))
                 .setMaxEjectionTime(Durations.fromMillis(LONGEST_EJECTION * time))
@@ -204,6 +234,10 @@ public final class ClusterBuilder {
                     .setInterval(Durations.fromSeconds(1))
                     .setFailurePercentageRequestVolume(number(Math.max(0, failures), FAILURES))
                     .build();
+        }
+        if (time < EJECTION_MS) {
+            // An ejection ends only at a sweep, which is every ten seconds by default.
+            detection.setInterval(Durations.fromMillis(Math.max(time, SHORTEST_SWEEP_MS)));
         }
         if (failures >= 0) {
             detection.setConsecutive5Xx(number(failures, FAILURES));

@@ -77,7 +77,6 @@ final class EndpointBuilder {
         }
         List<InstanceState> selected = selected(name, service, definer);
         int[] priorities = ZonePriorities.priorities(selected, nodeInfo, serviceState);
-        boolean byWeight = !nodeInfo.isProxy() && LoadBalancingBuilder.isWeighted(serviceState.balancing());
         // Envoy's round robin uses weights, but that of all other clients does not.
         boolean roundRobin = serviceState.balancing() == Balancing.BALANCING_ROUND_ROBIN;
         // A process that restarted under another id is registered twice until its old instance expires.
@@ -95,10 +94,10 @@ final class EndpointBuilder {
                 int weight = (int) Math.max(1, given * MAX_WEIGHT / maxWeight);
                 LbEndpoint.Builder endpoint = endpoint(address, port, weight);
                 if (nodeInfo.isProxy() && !name.isEncrypted() && PortProtocols.isEncrypted(port)) {
-                    endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT);
+                    markTlsOnly(endpoint, instance.getAddress());
                 }
                 LocalityKey localityKey =
-                        new LocalityKey(priorities[i], instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
+                        localityKey(priorities[i], instance, weight, serviceState.balancing(), nodeInfo);
                 localities
                         .computeIfAbsent(localityKey, localityEndpoints -> new ArrayList<>())
                         .add(endpoint.build());
@@ -115,6 +114,23 @@ final class EndpointBuilder {
                     .setPriority(next));
         }
         return all.build();
+    }
+
+    private static LocalityKey localityKey(
+            int priority, Instance instance, int weight, Balancing balancing, NodeInfo nodeInfo) {
+        if (!nodeInfo.isProxy() && balancing == Balancing.BALANCING_CONSISTENT_HASH) {
+            // gRPC multiplies the weight of a locality into its endpoints (gRFC A42).
+            return new LocalityKey(priority, "", "priority " + priority, 0);
+        }
+        boolean byWeight = !nodeInfo.isProxy() && LoadBalancingBuilder.isWeighted(balancing);
+        return new LocalityKey(priority, instance.getRegion(), instance.getZone(), byWeight ? weight : 0);
+    }
+
+    /** The registered host name becomes the server name (SNI) of the connection. */
+    private static void markTlsOnly(LbEndpoint.Builder endpoint, String host) {
+        endpoint.setMetadata(TransportSocketBuilder.TLS_ONLY_ENDPOINT)
+                .getEndpointBuilder()
+                .setHostname(HostAddresses.isLiteral(host) ? "" : host);
     }
 
     private static List<InstanceState> selected(ResourceName name, ResolvedService service, ServiceState definer) {

@@ -19,7 +19,13 @@ import java.util.List;
  * @param certified whether it has a certificate for calls between applications
  */
 public record NodeInfo(
-        String namespace, String region, String zone, boolean isProxy, boolean isJava, boolean certified) {
+        String namespace,
+        String region,
+        String zone,
+        boolean isProxy,
+        boolean isJava,
+        boolean certified,
+        EnvoyTraits envoy) {
     /** The node metadata field that says that the client has a certificate. */
     public static final String CERTIFIED = "certified";
 
@@ -52,17 +58,18 @@ public record NodeInfo(
                         ? hasCertificate
                         : node.getMetadata()
                                 .getFieldsOrDefault(CERTIFIED, Value.getDefaultInstance())
-                                .getBoolValue());
+                                .getBoolValue(),
+                EnvoyTraits.of(node));
     }
 
     /** The same properties for a client that has a certificate. */
     public NodeInfo withCertificate() {
-        return new NodeInfo(namespace, region, zone, isProxy, isJava, true);
+        return new NodeInfo(namespace, region, zone, isProxy, isJava, true, envoy);
     }
 
     /** The same properties without the locality, for resources that do not depend on it. */
     NodeInfo withoutLocality() {
-        return new NodeInfo(namespace, "", "", isProxy, isJava, certified);
+        return new NodeInfo(namespace, "", "", isProxy, isJava, certified, envoy);
     }
 
     /** Describes a client for listings, from the node that it sent. */

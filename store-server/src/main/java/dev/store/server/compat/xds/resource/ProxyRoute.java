@@ -1,6 +1,7 @@
 package dev.store.server.compat.xds.resource;
 
 import com.google.protobuf.UInt32Value;
+import com.google.protobuf.UInt64Value;
 import dev.store.api.Limits;
 import dev.store.api.v1.TrafficHeaders;
 import dev.store.api.v1.TrafficRedirect;
@@ -31,14 +32,18 @@ final class ProxyRoute {
 
     private ProxyRoute() {}
 
-    static void complete(Route.Builder result, FlatRoute flat, ResourceName name) {
+    static void complete(Route.Builder result, FlatRoute flat, ResourceName name, EnvoyTraits envoy) {
         TrafficRoute route = flat.action();
         if (!flat.bucket().isEmpty()) {
             RateLimitFilters.enable(result, RateLimitFilters.bucket(name, flat));
         }
         if (route.getRules().getRetry().getAttempts() > 1 && !route.hasRedirect()) {
             // A request whose body did not fit the buffer is not retried.
-            result.setPerRequestBufferLimitBytes(UInt32Value.of(Limits.TRAFFIC_RETRY_BODY_BYTES));
+            if (envoy.isRecent()) {
+                result.setRequestBodyBufferLimit(UInt64Value.of(Limits.TRAFFIC_RETRY_BODY_BYTES));
+            } else {
+                result.setPerRequestBufferLimitBytes(UInt32Value.of(Limits.TRAFFIC_RETRY_BODY_BYTES));
+            }
         }
         result.addAllRequestHeadersToAdd(headers(route.getRequestHeaders()))
                 .addAllRequestHeadersToRemove(route.getRequestHeaders().getRemoveList())

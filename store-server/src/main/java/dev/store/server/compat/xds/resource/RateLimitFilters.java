@@ -40,6 +40,10 @@ public final class RateLimitFilters {
     public static final Set<String> NAMES =
             IntStream.range(0, FILTERS).mapToObj(i -> PREFIX + i).collect(Collectors.toUnmodifiableSet());
 
+    /** The configuration with which a route turns on a filter that its listener has disabled. */
+    public static final Any ENABLED = Any.pack(
+            FilterConfig.newBuilder().setConfig(Any.getDefaultInstance()).build());
+
     /** A token bucket, and the filter that holds it. */
     public record Bucket(String filter, String name) {}
 
@@ -69,12 +73,11 @@ public final class RateLimitFilters {
 
     /** Makes each request of a route take a token from a bucket. */
     static void enable(Route.Builder route, Bucket bucket) {
-        FilterConfig enabled =
-                FilterConfig.newBuilder().setConfig(Any.getDefaultInstance()).build();
+
         Struct metadata = Struct.newBuilder()
                 .putFields(KEY, Value.newBuilder().setStringValue(bucket.name).build())
                 .build();
-        route.putTypedPerFilterConfig(bucket.filter, Any.pack(enabled))
+        route.putTypedPerFilterConfig(bucket.filter, ENABLED)
                 .getMetadataBuilder()
                 .putFilterMetadata(METADATA, metadata);
     }
@@ -97,6 +100,7 @@ public final class RateLimitFilters {
                             RateLimitDescriptor.Entry.newBuilder().setKey(KEY).setValue(bucket));
         });
         config.setStatPrefix("store")
+                .setRateLimitedAsResourceExhausted(true)
                 .addRateLimitsBuilder()
                 .addActionsBuilder()
                 .getMetadataBuilder()

@@ -66,7 +66,7 @@ public final class RbacBuilder {
         return filter.build();
     }
 
-    /** The network filter of a sidecar in front of a TCP application, for a policy with authorization. */
+    /** The network filter of a sidecar in front of a TCP application. */
     public static NetworkRbac.RBAC tcp(TrafficPolicy policy) {
         RBAC rules = allow(
                 CallerRules.of(policy).stream()
@@ -74,6 +74,9 @@ public final class RbacBuilder {
                         .toList(),
                 Filter.TCP);
         NetworkRbac.RBAC.Builder filter = NetworkRbac.RBAC.newBuilder().setStatPrefix("inbound.");
+        if (!policy.hasAuthorization()) {
+            return filter.build();
+        }
         return (CallerRules.isEnforced(policy) ? filter.setRules(rules) : filter.setShadowRules(rules)).build();
     }
 

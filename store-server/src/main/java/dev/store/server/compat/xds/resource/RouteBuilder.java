@@ -8,6 +8,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficTarget;
+import dev.store.server.compat.xds.v3.HeaderValueOption;
 import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.RouteAction;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the {@linkplain ResolvedPolicy resolved policy} of one service into xDS routes. */
 public final class RouteBuilder {
+    /** The request header that tells a sidecar that the caller's proxy applies the idle timeout, which may not be the policy's. */
+    public static final String IDLE_TIMEOUT_HEADER = "x-store-idle-timeout";
+
+    private static final int HTTPS_PORT = 443;
+
     private final ResourceName name;
     private final List<FlatRoute> routes;
     private final NodeInfo nodeInfo;
@@ -166,6 +172,13 @@ public final class RouteBuilder {
                             RouteRuleBuilder.onlyIfUnsent(usual.getRoute().getRetryPolicy()));
             to.add(careful.build());
         }
+        if (usual.getRedirect().getHttpsRedirect()
+                && usual.getRedirect().getHostRedirect().isEmpty()) {
+            // Envoy would keep the port of the plaintext request, unless it is 80.
+            Route.Builder otherPort = usual.toBuilder().setMatch(RouteMatchBuilder.onlyPlaintextWithPort(match));
+            otherPort.getRedirectBuilder().setPortRedirect(HTTPS_PORT);
+            to.add(otherPort.build());
+        }
         to.add(usual);
     }
 
@@ -178,9 +191,21 @@ public final class RouteBuilder {
                     ApiListenerBuilder.FAULT, Any.pack(RouteRuleBuilder.fault(rules.getFault())));
         }
         if (nodeInfo.isProxy()) {
-            ProxyRoute.complete(result, route, name);
+            ProxyRoute.complete(result, route, name, nodeInfo.envoy());
+            if (rules.hasIdleTimeoutMs() && !route.followed().isEmpty()) {
+                overrideIdleTimeout(result);
+            }
         }
         return result.hasRedirect() ? result : result.setRoute(action(route, rules, grpc));
+    }
+
+    /** Keeps the sidecars of a route's targets from applying the idle timeout of their own policy. */
+    public static void overrideIdleTimeout(Route.Builder route) {
+        route.addRequestHeadersToAddBuilder()
+                .setAppendAction(HeaderValueOption.HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD)
+                .getHeaderBuilder()
+                .setKey(IDLE_TIMEOUT_HEADER)
+                .setValue("caller");
     }
 
     private RouteAction action(FlatRoute route, TrafficRules rules, boolean grpc) {
@@ -211,7 +236,7 @@ public final class RouteBuilder {
         if (nodeInfo.isProxy()) {
             // Zero turns off Envoy's default of 15 seconds, which would also cut off streams.
             action.setTimeout(timeout);
-            if (rules.getIdleTimeoutMs() > 0) {
+            if (rules.hasIdleTimeoutMs()) {
                 action.setIdleTimeout(Durations.fromMillis(rules.getIdleTimeoutMs()));
             }
             ProxyRoute.complete(action, route, route.action().hasMirror() ? cluster(mirror(route), grpc) : "");

@@ -36,6 +36,15 @@ public final class RouteMatchBuilder {
         return match.toBuilder().addHeaders(matching(AUTHORITY, regex)).build();
     }
 
+    /** Restricts a match to plaintext requests that name a port other than 80. */
+    static RouteMatch onlyPlaintextWithPort(RouteMatch match) {
+        return match.toBuilder()
+                .addHeaders(matching("x-forwarded-proto", "http"))
+                .addHeaders(matching(AUTHORITY, ".*:[0-9]+"))
+                .addHeaders(matching(AUTHORITY, ".*:80").setInvertMatch(true))
+                .build();
+    }
+
     /** Restricts a match to gRPC calls. */
     static RouteMatch onlyGrpc(RouteMatch match) {
         return match.toBuilder()

@@ -12,6 +12,7 @@ import dev.store.server.compat.xds.v3.FractionalPercent;
 import dev.store.server.compat.xds.v3.HTTPFault;
 import dev.store.server.compat.xds.v3.LocalRateLimit;
 import dev.store.server.compat.xds.v3.PreviousHostsPredicate;
+import dev.store.server.compat.xds.v3.PreviousPrioritiesConfig;
 import dev.store.server.compat.xds.v3.RetryPolicy;
 import dev.store.server.compat.xds.v3.RuntimeFractionalPercent;
 import dev.store.server.compat.xds.v3.TokenBucket;
@@ -75,6 +76,12 @@ final class RouteRuleBuilder {
                         .setBaseInterval(Durations.fromMillis(first))
                         .setMaxInterval(Durations.fromMillis(Math.max(first, longest))));
         if (nodeInfo.isProxy()) {
+            // Zones are priorities. Without this, every attempt would stay in the caller's zone.
+            result.getRetryPriorityBuilder()
+                    .setName("envoy.retry_priorities.previous_priorities")
+                    .setTypedConfig(Any.pack(PreviousPrioritiesConfig.newBuilder()
+                            .setUpdateFrequency(1)
+                            .build()));
             result.setHostSelectionRetryMaxAttempts(HOST_SELECTION_ATTEMPTS)
                     .addRetryHostPredicate(RetryPolicy.RetryHostPredicate.newBuilder()
                             .setName("envoy.retry_host_predicates.previous_hosts")

@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
+import com.google.protobuf.UInt32Value;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.Durations;
 import dev.store.api.v1.Encryption;
@@ -19,6 +20,7 @@ import dev.store.server.compat.xds.v3.DownstreamTlsContext;
 import dev.store.server.compat.xds.v3.SdsSecretConfig;
 import dev.store.server.compat.xds.v3.StringMatcher;
 import dev.store.server.compat.xds.v3.SubjectAltNameMatcher;
+import dev.store.server.compat.xds.v3.TlsParameters;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.records.ResolvedService;
@@ -53,12 +55,23 @@ public final class TransportSocketBuilder {
 
     private TransportSocketBuilder() {}
 
+    /** Starts the TLS settings with which a proxy calls a server. By default, Envoy would offer at most TLS 1.2. */
+    public static CommonTlsContext.Builder proxyAsClient() {
+        return CommonTlsContext.newBuilder()
+                .setTlsParams(
+                        TlsParameters.newBuilder().setTlsMaximumProtocolVersion(TlsParameters.TlsProtocol.TLSv1_3));
+    }
+
     /**
      * Lets a proxy call the instances that have only a TLS port, although the policy asks for no TLS. Without a policy there is no CA
      * and no name to verify, so the instance is trusted as far as a plaintext instance is.
      */
     static Cluster.TransportSocketMatch forTlsOnlyPorts(boolean http2) {
-        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder();
+        // A session must not be resumed under the name of another instance.
+        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder()
+                .setCommonTlsContext(proxyAsClient())
+                .setAutoHostSni(true)
+                .setMaxSessionKeys(UInt32Value.of(0));
         if (http2) {
             tls.getCommonTlsContextBuilder().addAlpnProtocols("h2");
         }
@@ -73,8 +86,11 @@ public final class TransportSocketBuilder {
     static boolean clientUsesTls(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
         return switch (serviceState.policy().getTls().getMode()) {
             case ENCRYPTION_MUTUAL -> true;
+            // Enforced rules deny every plaintext call.
             case ENCRYPTION_PERMISSIVE ->
-                nodeInfo.certified() && allInstancesHaveTls(name, serviceState.service(), nodeInfo);
+                nodeInfo.certified()
+                        && (CallerRules.isEnforced(serviceState.policy())
+                                || allInstancesHaveTls(name, serviceState.service(), nodeInfo));
             case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED -> false;
         };
     }
@@ -121,7 +137,7 @@ public final class TransportSocketBuilder {
 
     static TransportSocket upstream(ResourceName name, TrafficPolicy policy, NodeInfo nodeInfo, boolean http2) {
         CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder();
-        CommonTlsContext.Builder common = CommonTlsContext.newBuilder();
+        CommonTlsContext.Builder common = proxyAsClient();
         if (!nodeInfo.isProxy()) {
             // gRPC clients read only this field, which Envoy has deprecated, and not its replacement.
             names(name, policy).forEach(each -> valid.addMatchSubjectAltNames(exactly(each)));
@@ -156,7 +172,7 @@ public final class TransportSocketBuilder {
                         .setSanType(
                                 address ? SubjectAltNameMatcher.SanType.IP_ADDRESS : SubjectAltNameMatcher.SanType.DNS)
                         .setMatcher(exactly(tls.getServerName())));
-        CommonTlsContext.Builder common = CommonTlsContext.newBuilder();
+        CommonTlsContext.Builder common = proxyAsClient();
         if (tls.getCa().equals(TargetTls.STORE)) {
             common.getCombinedValidationContextBuilder()
                     .setDefaultValidationContext(valid)
@@ -189,11 +205,7 @@ public final class TransportSocketBuilder {
      * filter decides only when a caller sends data, which is too late if the application speaks first.
      */
     public static TransportSocket inboundTcp(NodeInfo nodeInfo, TrafficPolicy policy) {
-        List<String> callers = CallerRules.of(policy).stream()
-                .filter(CallerRules.Rule::appliesToTcp)
-                .flatMap(rule -> rule.identities().stream())
-                .distinct()
-                .toList();
+        List<String> callers = CallerRules.tcpCallers(policy);
         if (!CallerRules.isEnforced(policy) || callers.contains(CallerRules.ANY)) {
             return inbound(nodeInfo, false);
         }

@@ -12,6 +12,9 @@ import java.util.HexFormat;
  * @param version a hash of the bytes, which is the same on all members
  */
 public record VersionedResource(String name, Any resource, Inputs inputs, String version) {
+    /** Starts a part of a version that carries state from one stream to the next. */
+    public static final String SUFFIX = "~";
+
     private static final int VERSION_BYTES = 8;
 
     /**
@@ -37,6 +40,12 @@ public record VersionedResource(String name, Any resource, Inputs inputs, String
     private static String version(Any any) {
         byte[] hash = Sha256.newDigest().digest(any.getValue().toByteArray());
         return HexFormat.of().formatHex(hash, 0, VERSION_BYTES);
+    }
+
+    /** This resource with the {@linkplain #SUFFIX suffix} of another version, if that has one. */
+    public VersionedResource withSuffixOf(String other) {
+        int start = other.indexOf(SUFFIX);
+        return start < 0 ? this : new VersionedResource(name, resource, inputs, version + other.substring(start));
     }
 
     public int sizeBytes() {

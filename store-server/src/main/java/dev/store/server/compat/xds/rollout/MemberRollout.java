@@ -10,6 +10,7 @@ import dev.store.api.v1.XdsRolloutClient;
 import dev.store.api.v1.XdsRolloutClient.State;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.api.v1.XdsRolloutResponse;
+import dev.store.server.compat.xds.gateway.GatewayObstacles;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.stream.AdsStream;
@@ -90,6 +91,9 @@ public final class MemberRollout {
         for (AdsStream<?, ?> stream : registry.all()) {
             ClientProgress progress = stream.progress(services);
             XdsClient client = stream.description();
+            if (!client.getGateway().isEmpty() && stream.gatewayObstacles().contains(GatewayObstacles.FOREIGN)) {
+                continue;
+            }
             if (progress.settled()) {
                 settledAt.merge(stream, change.getRevision(), Math::max);
             }

@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.util.Durations;
 import dev.store.server.compat.xds.resource.ApiListenerBuilder;
+import dev.store.server.compat.xds.resource.HttpOptions;
 import dev.store.server.compat.xds.resource.RateLimitFilters;
 import dev.store.server.compat.xds.resource.RouteBuilder;
 import dev.store.server.compat.xds.resource.RouteMatchBuilder;
@@ -11,7 +12,7 @@ import dev.store.server.compat.xds.v3.Address;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
 import dev.store.server.compat.xds.v3.HTTPFault;
-import dev.store.server.compat.xds.v3.Http1ProtocolOptions;
+import dev.store.server.compat.xds.v3.Http2ProtocolOptions;
 import dev.store.server.compat.xds.v3.HttpConnectionManager;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.Rds;
@@ -30,6 +31,9 @@ import java.util.Objects;
 public final class OutboundListenerBuilder {
     /** Limits a caller that opens a request and never completes its headers, because idle streams have no timeout. */
     private static final long HEADERS_TIMEOUT_MINUTES = 5;
+
+    /** Limits a caller that never reads the end of a complete response. */
+    private static final long FLUSH_TIMEOUT_MINUTES = 5;
 
     private OutboundListenerBuilder() {}
 
@@ -64,11 +68,14 @@ public final class OutboundListenerBuilder {
                 // Only a policy's timeout applies. Envoy's default would reset any stream that is idle for five
                 // minutes.
                 .setStreamIdleTimeout(Durations.ZERO)
+                .setStreamFlushTimeout(Durations.fromMinutes(FLUSH_TIMEOUT_MINUTES))
                 .setRequestHeadersTimeout(Durations.fromMinutes(HEADERS_TIMEOUT_MINUTES))
                 .setNormalizePath(BoolValue.of(true))
                 .setMergeSlashes(true)
                 .setStripTrailingHostDot(true)
-                .setHttpProtocolOptions(Http1ProtocolOptions.newBuilder().setAcceptHttp10(true))
+                .setHttpProtocolOptions(HttpOptions.downstream())
+                // Accepts WebSockets over HTTP/2 (RFC 8441).
+                .setHttp2ProtocolOptions(Http2ProtocolOptions.newBuilder().setAllowConnect(true))
                 .addUpgradeConfigs(
                         HttpConnectionManager.UpgradeConfig.newBuilder().setUpgradeType("websocket"));
     }

@@ -38,6 +38,25 @@ public interface ProxyResources {
     @Nullable
     VersionedResource resource(ResourceKind kind, String name);
 
+    /**
+     * A listener; null if there is none of this name now.
+     *
+     * @param previousVersion the version that the proxy has; empty for none
+     */
+    default @Nullable VersionedResource listener(String name, String previousVersion) {
+        return resource(ResourceKind.LISTENER, name);
+    }
+
+    /** Whether a listener needs a route table. */
+    default boolean hasRouteTable() {
+        return true;
+    }
+
+    /** The proxy has the newest routes. Drops the parts of filters that only older routes needed, and returns whether there were any. */
+    default boolean dropPreviousFilters() {
+        return false;
+    }
+
     /** The proxy has this version of a route table from an earlier stream. */
     default void restoreRoutes(String name, String version) {}
 

@@ -7,13 +7,17 @@ import com.google.protobuf.UInt32Value;
 import com.google.protobuf.util.Durations;
 import dev.store.api.traffic.RouteRules;
 import dev.store.api.v1.Encryption;
+import dev.store.api.v1.TrafficAuthorization;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRules;
 import dev.store.server.compat.xds.bootstrap.SidecarPorts.Inbound;
 import dev.store.server.compat.xds.bootstrap.SidecarPorts.Tcp;
 import dev.store.server.compat.xds.resource.ApiListenerBuilder;
+import dev.store.server.compat.xds.resource.ChainSelector;
+import dev.store.server.compat.xds.resource.HttpOptions;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.RbacBuilder;
+import dev.store.server.compat.xds.resource.RouteBuilder;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.compat.xds.v3.CoreProtocol;
 import dev.store.server.compat.xds.v3.ExtensionConfigSource;
@@ -25,7 +29,10 @@ import dev.store.server.compat.xds.v3.HttpFilter;
 import dev.store.server.compat.xds.v3.HttpRbac;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.ListenerFilter;
+import dev.store.server.compat.xds.v3.NetworkRbac;
+import dev.store.server.compat.xds.v3.Rds;
 import dev.store.server.compat.xds.v3.RetryPolicy;
+import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.RouteConfiguration;
 import dev.store.server.compat.xds.v3.RouteMatch;
 import dev.store.server.compat.xds.v3.Router;
@@ -34,10 +41,8 @@ import dev.store.server.compat.xds.v3.TlsInspector;
 import dev.store.server.compat.xds.v3.TrafficDirection;
 import dev.store.server.compat.xds.v3.TransportSocket;
 import dev.store.server.compat.xds.v3.UpstreamConnectMode;
-import dev.store.server.core.traffic.CallerRules;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.settings.Endpoint;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -51,6 +56,10 @@ final class SidecarListeners {
      */
     static final String AUTHORIZATION = RbacBuilder.HTTP_FILTER;
 
+    /** The name of the filter that applies rules in observe mode to TCP connections. It is configured separately too. */
+    static final String OBSERVATION = RbacBuilder.TCP_FILTER;
+
+    private static final long HANDSHAKE_SECONDS = 15;
     private static final String INBOUND = "inbound";
 
     /** How long a TCP listener waits for a TLS handshake. In protocols such as MySQL's, the server speaks first. */
@@ -91,23 +100,25 @@ final class SidecarListeners {
 
     /** The listener in front of an HTTP application. It does not depend on the policy's TLS mode or rules. */
     static Listener inboundHttp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
-        ExtensionConfigSource rules = ExtensionConfigSource.newBuilder()
-                .setConfigSource(ApiListenerBuilder.SAME_STREAM)
-                .addTypeUrls(Any.pack(HttpRbac.RBAC.getDefaultInstance()).getTypeUrl())
-                .build();
+
         HttpConnectionManager manager = OutboundListenerBuilder.manager(INBOUND)
-                .setStreamIdleTimeout(Durations.fromMillis(longestIdleTimeoutMs(policy)))
+                .setMergeSlashes(!policy.getKeepDoubleSlashes())
+                .setHttpProtocolOptions(HttpOptions.downstream().setDefaultHostForHttp10("localhost"))
                 .setForwardClientCertDetails(HttpConnectionManager.ForwardClientCertDetails.SANITIZE_SET)
                 .setSetCurrentClientCertDetails(HttpConnectionManager.SetCurrentClientCertDetails.newBuilder()
                         .setDns(true)
                         .setUri(true))
-                .setRouteConfig(toApplication(port))
+                .setRds(Rds.newBuilder()
+                        .setConfigSource(ApiListenerBuilder.SAME_STREAM)
+                        .setRouteConfigName(routesName(port)))
                 .setCommonHttpProtocolOptions(CoreProtocol.HttpProtocolOptions.newBuilder()
                         .setMaxConnectionDuration(Durations.fromMinutes(CONNECTION_MINUTES)))
                 // Announces the end in a response, instead of closing a connection on which a request may be arriving.
                 .setHttp1SafeMaxConnectionDuration(true)
                 // Until it has its configuration, this filter fails every request.
-                .addHttpFilters(HttpFilter.newBuilder().setName(AUTHORIZATION).setConfigDiscovery(rules))
+                .addHttpFilters(HttpFilter.newBuilder()
+                        .setName(AUTHORIZATION)
+                        .setConfigDiscovery(discovered(HttpRbac.RBAC.getDefaultInstance())))
                 .addHttpFilters(ApiListenerBuilder.filter("envoy.filters.http.router", Router.getDefaultInstance()))
                 .build();
         List<Filter> filters = List.of(filter("envoy.filters.network.http_connection_manager", manager));
@@ -128,13 +139,40 @@ final class SidecarListeners {
         return timeouts.getMin() == 0 ? 0 : timeouts.getMax();
     }
 
-    private static RouteConfiguration toApplication(Inbound port) {
-        RouteConfiguration.Builder routes = RouteConfiguration.newBuilder().setName(INBOUND);
+    private static ExtensionConfigSource discovered(Message type) {
+        return ExtensionConfigSource.newBuilder()
+                .setConfigSource(ApiListenerBuilder.SAME_STREAM)
+                .addTypeUrls(Any.pack(type).getTypeUrl())
+                .build();
+    }
+
+    /** The name of a port's route table. It is not valid for a service, so older members ignore it. */
+    static String routesName(Inbound port) {
+        return INBOUND + "//" + port.listen();
+    }
+
+    /** The route table of an inbound HTTP listener. It is separate from the listener, so that a new timeout closes no connection. */
+    static RouteConfiguration toApplication(Inbound port, TrafficPolicy policy) {
+        Route.Builder timedByCaller = toApplication(port).addRequestHeadersToRemove(RouteBuilder.IDLE_TIMEOUT_HEADER);
+        timedByCaller
+                .getMatchBuilder()
+                .addHeadersBuilder()
+                .setName(RouteBuilder.IDLE_TIMEOUT_HEADER)
+                .setPresentMatch(true);
+        Route.Builder usual = toApplication(port);
+        usual.getRouteBuilder().setIdleTimeout(Durations.fromMillis(longestIdleTimeoutMs(policy)));
+        RouteConfiguration.Builder routes = RouteConfiguration.newBuilder().setName(routesName(port));
         routes.addVirtualHostsBuilder()
                 .setName(INBOUND)
                 .addDomains(HostPatterns.ANY)
-                .addRoutesBuilder()
-                .setName(INBOUND)
+                .addRoutes(timedByCaller)
+                .addRoutes(usual);
+        return routes.build();
+    }
+
+    private static Route.Builder toApplication(Inbound port) {
+        Route.Builder route = Route.newBuilder();
+        route.setName(INBOUND)
                 .setMatch(RouteMatch.newBuilder().setPrefix("/"))
                 .addAllRequestHeadersToRemove(IDENTITY_LOOKALIKES)
                 .getRouteBuilder()
@@ -142,19 +180,43 @@ final class SidecarListeners {
                 .setTimeout(Durations.ZERO)
                 // The application may have closed an idle connection just now.
                 .setRetryPolicy(RetryPolicy.newBuilder().setRetryOn("reset-before-request"));
-        return routes.build();
+        return route;
     }
 
-    /** The listener in front of a TCP application. */
-    static Listener inboundTcp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
-        List<Filter> filters = new ArrayList<>();
-        if (policy.hasAuthorization()) {
-            filters.add(filter(RbacBuilder.TCP_FILTER, RbacBuilder.tcp(policy)));
+    /**
+     * The listener in front of a TCP application with enforced rules.
+     *
+     * @param revoked as in {@link #drainedOnRevocation}
+     */
+    static Listener enforcedTcp(
+            Inbound port, TrafficRules rules, CallerHistory history, NodeInfo nodeInfo, String revoked) {
+        Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);
+        for (List<String> callers : history.lists()) {
+            TrafficPolicy.Builder policy =
+                    TrafficPolicy.newBuilder().setAuthorization(TrafficAuthorization.getDefaultInstance());
+            if (!callers.isEmpty()) {
+                policy.getAuthorizationBuilder().addAllowBuilder().addAllFrom(callers);
+            }
+            // No rule allows a caller without a certificate.
+            List<Filter> filters = List.of(
+                    filter(RbacBuilder.TCP_FILTER, RbacBuilder.tcp(policy.build())),
+                    tcpToApplication(port, Encryption.ENCRYPTION_MUTUAL, rules));
+            String chain = callers.size() + "-callers" + revoked;
+            listener.addFilterChains(tlsChain(filters, TransportSocketBuilder.inboundTcp(nodeInfo, policy.build()))
+                            .setName(chain))
+                    .setFilterChainMatcher(ChainSelector.always(chain));
         }
-        // No rule allows a caller without a certificate.
-        Encryption mode = CallerRules.isEnforced(policy)
-                ? Encryption.ENCRYPTION_MUTUAL
-                : policy.getTls().getMode();
+        return listener.build();
+    }
+
+    private static FilterChain.Builder tlsChain(List<Filter> filters, TransportSocket tls) {
+        return FilterChain.newBuilder()
+                .addAllFilters(filters)
+                .setTransportSocket(tls)
+                .setTransportSocketConnectTimeout(Durations.fromSeconds(HANDSHAKE_SECONDS));
+    }
+
+    private static Filter tcpToApplication(Inbound port, Encryption mode, TrafficRules rules) {
         TcpProxy.Builder proxy = TcpProxy.newBuilder().setCluster(cluster(port));
         if (mode == Encryption.ENCRYPTION_MUTUAL) {
             // Otherwise a caller that fails the handshake, or never starts it, occupies a connection of the
@@ -162,14 +224,23 @@ final class SidecarListeners {
             proxy.setUpstreamConnectMode(UpstreamConnectMode.ON_DOWNSTREAM_TLS_HANDSHAKE)
                     .setMaxEarlyDataBytes(UInt32Value.of(EARLY_DATA_BYTES));
         }
-        filters.add(tcpProxy(proxy, policy.getRules()));
+        return tcpProxy(proxy, rules);
+    }
+
+    /** The listener in front of a TCP application without enforced rules. */
+    static Listener inboundTcp(Inbound port, TrafficPolicy policy, NodeInfo nodeInfo) {
+        Encryption mode = policy.getTls().getMode();
+        List<Filter> filters = List.of(
+                Filter.newBuilder()
+                        .setName(OBSERVATION)
+                        .setConfigDiscovery(discovered(NetworkRbac.RBAC.getDefaultInstance()))
+                        .build(),
+                tcpToApplication(port, mode, policy.getRules()));
         Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);
         TransportSocket tls = TransportSocketBuilder.inboundTcp(nodeInfo, policy);
         Listener.Builder complete =
                 switch (mode) {
-                    case ENCRYPTION_MUTUAL ->
-                        listener.addFilterChains(
-                                FilterChain.newBuilder().addAllFilters(filters).setTransportSocket(tls));
+                    case ENCRYPTION_MUTUAL -> listener.addFilterChains(tlsChain(filters, tls));
                     case ENCRYPTION_PERMISSIVE ->
                         withTlsAndPlaintext(listener, filters, tls)
                                 .setListenerFiltersTimeout(Durations.fromMillis(DETECTION_MS))
@@ -218,11 +289,9 @@ final class SidecarListeners {
         return listener.addListenerFilters(ListenerFilter.newBuilder()
                         .setName("envoy.filters.listener.tls_inspector")
                         .setTypedConfig(Any.pack(TlsInspector.getDefaultInstance())))
-                .addFilterChains(FilterChain.newBuilder()
+                .addFilterChains(tlsChain(filters, tls)
                         .setName("tls")
-                        .setFilterChainMatch(FilterChainMatch.newBuilder().setTransportProtocol("tls"))
-                        .setTransportSocket(tls)
-                        .addAllFilters(filters))
+                        .setFilterChainMatch(FilterChainMatch.newBuilder().setTransportProtocol("tls")))
                 .addFilterChains(FilterChain.newBuilder().setName("plaintext").addAllFilters(filters));
     }
 

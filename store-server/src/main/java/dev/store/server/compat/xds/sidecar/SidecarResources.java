@@ -59,6 +59,7 @@ public final class SidecarResources implements ProxyResources {
     private final ProxySecrets secrets;
     private final ResourceName served;
     private final Map<String, Inbound> inbound = new LinkedHashMap<>();
+    private final Map<String, Inbound> inboundRoutes = new HashMap<>();
     private final Map<String, Tcp> tcp = new LinkedHashMap<>();
     private final Set<String> listeners;
 
@@ -83,6 +84,7 @@ public final class SidecarResources implements ProxyResources {
         this.isReadable = isReadable;
         this.served = ResourceName.ofAll("", scope.nodeInfo().namespace()).sibling(ports.serves());
         ports.inbound().forEach(port -> inbound.put(SidecarListeners.name(port), port));
+        ports.inbound().forEach(port -> inboundRoutes.put(SidecarListeners.routesName(port), port));
         ports.tcp().forEach(port -> tcp.put(SidecarListeners.name(port), port));
         listeners = Stream.of(outbound.listeners(), inbound.keySet(), tcp.keySet())
                 .flatMap(Set::stream)
@@ -132,11 +134,15 @@ public final class SidecarResources implements ProxyResources {
 
     @Override
     public boolean owns(ResourceKind kind, String name) {
-        return isAuthorization(kind, name) || outbound.owns(kind, name);
+        return isAuthorization(kind, name)
+                || (kind == ResourceKind.ROUTES && inboundRoutes.containsKey(name))
+                || outbound.owns(kind, name);
     }
 
     private boolean isAuthorization(ResourceKind kind, String name) {
-        return kind == ResourceKind.FILTER && name.equals(SidecarListeners.AUTHORIZATION) && !inbound.isEmpty();
+        return kind == ResourceKind.FILTER
+                && (name.equals(SidecarListeners.AUTHORIZATION) || name.equals(SidecarListeners.OBSERVATION))
+                && !inbound.isEmpty();
     }
 
     @Override
@@ -145,22 +151,46 @@ public final class SidecarResources implements ProxyResources {
             TrafficPolicy policy = inboundPolicy();
             return resources.shared(kind, name, policy, () -> TypedExtensionConfig.newBuilder()
                     .setName(name)
-                    .setTypedConfig(Any.pack(RbacBuilder.http(policy)))
+                    .setTypedConfig(
+                            name.equals(SidecarListeners.OBSERVATION)
+                                    ? Any.pack(RbacBuilder.tcp(policy))
+                                    : Any.pack(RbacBuilder.http(policy)))
                     .build());
         }
         return switch (kind) {
-            case LISTENER -> listener(name);
+            case LISTENER -> listener(name, "");
+            case ROUTES -> routes(name);
             case CLUSTER -> application(name);
             default -> outbound.resource(kind, name);
         };
     }
 
-    private VersionedResource listener(String name) {
+    private @Nullable VersionedResource routes(String name) {
+        Inbound port = inboundRoutes.get(name);
+        if (port == null) {
+            return outbound.resource(ResourceKind.ROUTES, name);
+        }
+        TrafficPolicy policy = inboundPolicy();
+        return resources.shared(ResourceKind.ROUTES, name, policy, () -> SidecarListeners.toApplication(port, policy));
+    }
+
+    @Override
+    public VersionedResource listener(String name, String previousVersion) {
         NodeInfo nodeInfo = scope.nodeInfo();
         Inbound in = inbound.get(name);
         if (in != null) {
             String revoked = secrets.revocationsDigest();
             TrafficPolicy policy = inboundPolicy();
+            if (in.protocol() == Protocol.TCP && CallerRules.isEnforced(policy)) {
+                CallerHistory history = CallerHistory.of(previousVersion, CallerRules.tcpCallers(policy));
+                return resources
+                        .shared(
+                                ResourceKind.LISTENER,
+                                name,
+                                List.of(in, policy.getRules(), history, nodeInfo.certified(), revoked),
+                                () -> SidecarListeners.enforcedTcp(in, policy.getRules(), history, nodeInfo, revoked))
+                        .withSuffixOf(history.versionSuffix());
+            }
             return resources.shared(
                     ResourceKind.LISTENER,
                     name,
@@ -186,14 +216,16 @@ public final class SidecarResources implements ProxyResources {
     }
 
     private @Nullable VersionedResource application(String cluster) {
+        TrafficPolicy policy = inboundPolicy();
         return inbound.values().stream()
                 .filter(port -> SidecarListeners.cluster(port).equals(cluster))
                 .findFirst()
                 .map(port -> resources.shared(
                         ResourceKind.CLUSTER,
                         cluster,
-                        port,
-                        () -> ClusterBuilder.application(cluster, port.app(), port.protocol() == Protocol.HTTP2)))
+                        List.of(port, policy),
+                        () -> ClusterBuilder.application(
+                                cluster, port.app(), port.protocol() == Protocol.HTTP2, policy)))
                 .orElse(null);
     }
 
@@ -293,12 +325,16 @@ public final class SidecarResources implements ProxyResources {
 
     @Override
     public void restoreRoutes(String name, String version) {
-        outbound.restoreRoutes(name, version);
+        if (outbound.owns(ResourceKind.ROUTES, name)) {
+            outbound.restoreRoutes(name, version);
+        }
     }
 
     @Override
     public void sentRoutes(String name, String nonce) {
-        outbound.sentRoutes(name, nonce);
+        if (outbound.owns(ResourceKind.ROUTES, name)) {
+            outbound.sentRoutes(name, nonce);
+        }
     }
 
     @Override

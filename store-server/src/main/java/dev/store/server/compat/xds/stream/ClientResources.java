@@ -8,6 +8,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.compat.xds.bootstrap.MetricsListener;
 import dev.store.server.compat.xds.gateway.GatewayObstacles;
 import dev.store.server.compat.xds.gateway.GatewayResources;
 import dev.store.server.compat.xds.resource.ClientWarnings;
@@ -21,9 +22,11 @@ import dev.store.server.compat.xds.sidecar.Rejection;
 import dev.store.server.compat.xds.sidecar.SidecarResources;
 import dev.store.server.compat.xds.sidecar.SidecarScope;
 import dev.store.server.compat.xds.telemetry.ProxyTelemetry;
+import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.Node;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.GatewayParser;
 import java.util.Collection;
 import java.util.List;
@@ -92,6 +95,9 @@ final class ClientResources {
         if (version == null) {
             return List.of();
         }
+        if (gateway(gateway) == null && !caller.principal().equals(GatewayCertificates.identity(version.getSpec()))) {
+            return List.of(GatewayObstacles.FOREIGN);
+        }
         return gateway(gateway) == null
                 ? List.of(
                         "may not read the gateway, so it has no listeners; grant its user read permission on the configuration entry "
@@ -150,18 +156,26 @@ final class ClientResources {
             // Calls still go there until the client has the routes of the policy that dropped the subset.
             return item.sent();
         }
-        VersionedResource built = build(kind, name);
+        VersionedResource previous = item.sent();
+        VersionedResource built = build(kind, name, previous == null ? "" : previous.version());
         return built == null || telemetry == null ? built : telemetry.addTo(kind, name, built);
     }
 
-    private @Nullable VersionedResource build(ResourceKind kind, ResourceName name) {
+    private @Nullable VersionedResource build(ResourceKind kind, ResourceName name, String previousVersion) {
+        if (kind == ResourceKind.CLUSTER && name.written().equals(MetricsListener.READY_CLUSTER)) {
+            return context.resources().shared(kind, name.written(), "", () -> Cluster.newBuilder()
+                    .setName(name.written())
+                    .build());
+        }
         if (kind == ResourceKind.SECRET) {
             return proxy != null && proxy.owns(kind, name.written())
                     ? proxy.resource(kind, name.written())
                     : context.secrets().get(name.written(), caller);
         }
         if (proxy != null && name.service().isEmpty()) {
-            return proxy.resource(kind, name.written());
+            return kind == ResourceKind.LISTENER
+                    ? proxy.listener(name.written(), previousVersion)
+                    : proxy.resource(kind, name.written());
         }
         return kind == ResourceKind.ROUTES
                 ? context.resources().routes(name, nodeInfo, client, this::isReadable)
@@ -176,6 +190,7 @@ final class ClientResources {
      */
     void describe(XdsClient.Builder description, Collection<AckState> ackStates, Predicate<ResourceName> about) {
         if (proxy != null) {
+            description.addAllWarnings(ClientWarnings.ofRelease(nodeInfo.envoy()));
             proxy.describe(description, currentNodeInfo(), about);
             if (about.test(ResourceName.ofAll("", nodeInfo.namespace()))) {
                 description.addAllWarnings(gatewayObstacles());

@@ -1,5 +1,6 @@
 package dev.store.server.compat.xds.stream;
 
+import dev.store.server.compat.xds.bootstrap.MetricsListener;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
@@ -88,6 +89,7 @@ final class ProxySubscriptions {
             obsolete.clear();
             obsolete.addAll(clusters.subscription().names());
             obsolete.removeAll(wanted);
+            obsolete.remove(MetricsListener.READY_CLUSTER);
             wanted.forEach(name -> stream.subscribe(clusters, name));
         }
         AckState listeners = wildcard(ResourceKind.LISTENER);
@@ -116,20 +118,54 @@ final class ProxySubscriptions {
             return;
         }
         stream.subscribe(ackState, name);
-        if (subscription.names().contains(name)) {
+        if (subscription.names().contains(name) && !name.equals(MetricsListener.READY_CLUSTER)) {
             obsolete.add(name);
         }
     }
 
-    /** Removes the clusters that nothing leads to any more, and returns whether there were any. */
+    /** Removes what only older routes needed, updates the proxy's readiness, and returns whether there is more to send. */
     boolean removeObsolete(UpdateOrder order) {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        if (obsolete.isEmpty() || clusters == null || !order.hasNewestRoutes()) {
+        if (clusters == null || !order.hasNewestRoutes()) {
             return false;
         }
+        boolean changed = updateReadiness(clusters) || !obsolete.isEmpty();
         obsolete.forEach(name -> remove(clusters, name));
         obsolete.clear();
-        return true;
+        AckState filters = ackStates.get(ResourceKind.FILTER);
+        if (filters != null && proxy.dropPreviousFilters()) {
+            filters.subscription().allChanged();
+            return true;
+        }
+        return changed;
+    }
+
+    /**
+     * Adds or removes {@link MetricsListener#READY_CLUSTER}, and returns whether it did. A proxy that rejects a later update stays ready,
+     * because it keeps serving, and because all proxies would otherwise fail their checks together.
+     */
+    private boolean updateReadiness(AckState clusters) {
+        if (stream.description().getMetrics().isEmpty() || !clusters.isWildcard()) {
+            return false;
+        }
+        boolean wasReady = clusters.subscription().names().contains(MetricsListener.READY_CLUSTER);
+        boolean ready = !proxy.listeners().isEmpty() && (wasReady || hasAcceptedListeners());
+        if (ready) {
+            stream.subscribe(clusters, MetricsListener.READY_CLUSTER);
+        } else if (wasReady) {
+            remove(clusters, MetricsListener.READY_CLUSTER);
+        }
+        return ready != wasReady;
+    }
+
+    private boolean hasAcceptedListeners() {
+        AckState listeners = ackStates.get(ResourceKind.LISTENER);
+        AckState routes = ackStates.get(ResourceKind.ROUTES);
+        return listeners != null
+                && listeners.rejections().findAny().isEmpty()
+                && (!proxy.hasRouteTable()
+                        || (routes != null && routes.subscription().size() > 0))
+                && ackStates.values().stream().allMatch(AckState::isSettled);
     }
 
     private void remove(AckState ackState, String name) {

@@ -1,6 +1,7 @@
 package dev.store.server.compat.xds.stream;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.server.compat.xds.gateway.GatewayResources;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.VersionedResource;
@@ -35,10 +36,16 @@ final class UpdateOrder {
     }
 
     /**
-     * Whether routes or listeners must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
+     * Whether an update must wait. A proxy fails calls that are routed to a cluster whose endpoints it does not know yet.
      */
     boolean waitsForClusters(AckState ackState) {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
+        if (ackState.kind() == ResourceKind.FILTER) {
+            // A new JWT filter has no keys, and refuses tokens unless it can fetch them at once.
+            return clusters != null
+                    && !clusters.isSettled()
+                    && ackState.subscription().names().contains(GatewayResources.JWT_FILTER);
+        }
         boolean leadsToClusters = ackState.kind() == ResourceKind.ROUTES
                 // A TCP listener names its clusters itself. A proxy asks for its first listeners when its clusters are
                 // ready.

@@ -4,11 +4,12 @@ import com.google.protobuf.Any;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import dev.store.server.compat.xds.bootstrap.TelemetryOptions;
+import dev.store.server.compat.xds.resource.EnvoyTraits;
 import dev.store.server.compat.xds.v3.AccessLog;
 import dev.store.server.compat.xds.v3.AnyValue;
 import dev.store.server.compat.xds.v3.ApiVersion;
-import dev.store.server.compat.xds.v3.CommonGrpcAccessLogConfig;
 import dev.store.server.compat.xds.v3.FileAccessLog;
+import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
 import dev.store.server.compat.xds.v3.FractionalPercent;
 import dev.store.server.compat.xds.v3.GrpcService;
@@ -33,13 +34,14 @@ import java.util.TreeMap;
  *
  * @param service the name of the proxy in logs and traces
  */
-record ListenerTelemetry(TelemetryOptions options, String namespace, String service) {
+record ListenerTelemetry(TelemetryOptions options, String namespace, String service, EnvoyTraits envoy) {
     private static final int MILLION = 1_000_000;
 
     Listener addTo(Listener listener) {
         Listener.Builder result = listener.toBuilder();
         for (FilterChain.Builder chain : result.getFilterChainsBuilderList()) {
-            chain.getFiltersBuilderList()
+            chain.getFiltersBuilderList().stream()
+                    .filter(Filter.Builder::hasTypedConfig)
                     .forEach(filter ->
                             filter.setTypedConfig(addTo(filter.getTypedConfig(), listener.getTrafficDirection())));
         }
@@ -120,12 +122,16 @@ record ListenerTelemetry(TelemetryOptions options, String namespace, String serv
     }
 
     private OpenTelemetryAccessLogConfig.Builder otlp(AccessLogFormat format) {
-        return OpenTelemetryAccessLogConfig.newBuilder()
-                .setCommonConfig(CommonGrpcAccessLogConfig.newBuilder()
-                        .setLogName("access")
-                        .setGrpcService(collector())
-                        .setTransportApiVersion(ApiVersion.V3))
-                .setResourceAttributes(attributes(Map.of("service.name", service, "service.namespace", namespace)))
+        OpenTelemetryAccessLogConfig.Builder log = OpenTelemetryAccessLogConfig.newBuilder();
+        if (envoy.isRecent()) {
+            log.setLogName("access").setGrpcService(collector());
+        } else {
+            log.getCommonConfigBuilder()
+                    .setLogName("access")
+                    .setGrpcService(collector())
+                    .setTransportApiVersion(ApiVersion.V3);
+        }
+        return log.setResourceAttributes(attributes(Map.of("service.name", service, "service.namespace", namespace)))
                 .setBody(AnyValue.newBuilder().setStringValue(format.summary()))
                 .setAttributes(attributes(format.fields()));
     }

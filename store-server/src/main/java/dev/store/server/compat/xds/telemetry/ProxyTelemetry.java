@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.store.api.v1.XdsClient;
 import dev.store.server.compat.xds.bootstrap.MetricsListener;
 import dev.store.server.compat.xds.bootstrap.TelemetryOptions;
+import dev.store.server.compat.xds.resource.EnvoyTraits;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName;
@@ -34,7 +35,7 @@ public final class ProxyTelemetry {
         this.serves = NodeInfo.truncated(NodeInfo.metadataString(node, "serves"));
         XdsClient client =
                 NodeInfo.describe(node, namespace).toBuilder().setServes(serves).build();
-        this.listeners = new ListenerTelemetry(options, namespace, serviceName(client));
+        this.listeners = new ListenerTelemetry(options, namespace, serviceName(client), EnvoyTraits.of(node));
     }
 
     /** The name of a proxy in logs, traces and metrics: its gateway, or else its service, or else its node id. */
@@ -58,8 +59,13 @@ public final class ProxyTelemetry {
     public VersionedResource addTo(ResourceKind kind, ResourceName name, VersionedResource resource) {
         if (kind == ResourceKind.LISTENER
                 && (options.collector() != null || !options.accessLogs().isEmpty())) {
-            return resources.derived(
-                    kind, resource, listeners, () -> listeners.addTo(unpack(resource.resource(), Listener.class)));
+            return resources
+                    .derived(
+                            kind,
+                            resource,
+                            listeners,
+                            () -> listeners.addTo(unpack(resource.resource(), Listener.class)))
+                    .withSuffixOf(resource.version());
         }
         if (kind == ResourceKind.CLUSTER && options.metrics() != null) {
             String statName = MetricsListener.statName(name);

@@ -69,4 +69,20 @@ class ProxyOptionsTest {
         assertThat(address.at("/pipe/path").asText()).isEqualTo("/run/a.sock");
         assertThat(Integer.toOctalString(address.at("/pipe/mode").asInt())).isEqualTo("600");
     }
+
+    @Test
+    void aGatewayHasOverloadLimitsAndNamesTheMembersInItsHandshake() {
+        XdsBootstrapRequest.Builder request = XdsBootstrapRequest.newBuilder()
+                .setType(XdsClientType.XDS_CLIENT_TYPE_ENVOY)
+                .setNode("n")
+                .setGateway("edge")
+                .setCaFile("/ca.pem")
+                .addEndpoints("a.test:7400");
+
+        assertThat(new XdsBootstrapFile(request.build(), "default", List.of()).text())
+                .contains(
+                        "max_heap_size_bytes", "max_active_downstream_connections", "TLSv1_3", "\"sni\" : \"a.test\"");
+        assertThat(new XdsBootstrapFile(request.addEndpoints("b.test:7400").build(), "default", List.of()).text())
+                .contains("auto_host_sni");
+    }
 }

@@ -247,7 +247,11 @@ class GatewayPublicationTest {
     @CsvSource({"closed, 0, may not read the gateway", "tenant-open, 1, may not read the service shop/web"})
     void aProxyThatLacksAPermissionIsReported(String namespace, int listeners, String reason)
             throws InterruptedException {
-        publish("admin", namespace, "edge", FIXED.replace("response: {}", "namespace: shop, target: {service: web}"));
+        publish(
+                "admin",
+                namespace,
+                "edge",
+                "identity: tenant\n" + FIXED.replace("response: {}", "namespace: shop, target: {service: web}"));
         var proxy = proxy("tenant", namespace, ResourceKind.LISTENER);
         DiscoveryResponse response = proxy.next();
         proxy.send(ScriptedClient.ack(response));
@@ -290,5 +294,17 @@ class GatewayPublicationTest {
                         .getAuthorization()
                         .getAllowed())
                 .containsExactly(true, false, false);
+    }
+
+    @Test
+    void aProxyOfAnotherUserThatMayNotReadTheGatewayIsNotCounted() throws InterruptedException {
+        long revision = publish("admin", "foreign", "edge", FIXED);
+        assertThat(proxy("tenant", "foreign", ResourceKind.LISTENER).next().getResourcesList())
+                .isEmpty();
+
+        XdsRolloutResponse status = rollout("foreign", revision);
+
+        assertThat(List.of(status.getAccepted(), status.getRejected(), status.getPending()))
+                .containsOnly(0);
     }
 }

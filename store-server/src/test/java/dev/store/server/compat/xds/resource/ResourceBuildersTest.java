@@ -25,6 +25,7 @@ import dev.store.server.compat.xds.v3.Route;
 import dev.store.server.compat.xds.v3.TokenBucket;
 import dev.store.server.compat.xds.v3.VirtualHost;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.traffic.PolicyWarnings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the xDS resources that are built from services and traffic policies. */
 class ResourceBuildersTest {
-    private static final NodeInfo GRPC = new NodeInfo("default", "eu", "a", false, false, false);
-    private static final NodeInfo PROXY = new NodeInfo("default", "eu", "a", true, false, false);
+    private static final NodeInfo GRPC = new NodeInfo("default", "eu", "a", false, false, false, EnvoyTraits.UNKNOWN);
+    private static final NodeInfo PROXY = new NodeInfo("default", "eu", "a", true, false, false, EnvoyTraits.UNKNOWN);
 
     private static final String POLICY = """
             {"service": "shop", "balancing": "BALANCING_CONSISTENT_HASH", "hash_header": "user",
@@ -337,5 +338,80 @@ class ResourceBuildersTest {
                 .getAddress()
                 .getSocketAddress()
                 .getPortValue();
+    }
+
+    @Test
+    void aGrpcHashRingHasOneLocalityForEachPriority() throws Exception {
+        assertThat(endpoints(
+                                GRPC,
+                                policy(POLICY),
+                                instance("10.0.0.1", "c", 0),
+                                instance("10.0.0.2", "c", 0),
+                                instance("10.0.0.3", "d", 0))
+                        .getEndpointsList())
+                .map(locality -> locality.getLbEndpointsCount())
+                .containsExactly(3);
+    }
+
+    @Test
+    void aProxyNoticesLostInstancesInTimeAndAGatewayHasSmallBuffers() throws Exception {
+        NodeInfo gateway = new NodeInfo("default", "", "", true, false, false, new EnvoyTraits(40, true));
+
+        var cluster = ClusterBuilder.of(name("shop"), new ServiceState(service(), policy(POLICY)), gateway);
+
+        assertThat(cluster.getUpstreamConnectionOptions().hasTcpKeepalive()).isTrue();
+        assertThat(cluster.getConnectTimeout()).isEqualTo(Durations.fromMillis(250));
+        assertThat(cluster.getOutlierDetection().getInterval()).isEqualTo(Durations.fromSeconds(1));
+        assertThat(cluster.getPerConnectionBufferLimitBytes().getValue()).isEqualTo(32 * 1024);
+    }
+
+    @Test
+    void grpcGetsAnErrorThresholdThatCanBeExceeded() {
+        ServicePolicy.Builder all = ServicePolicy.newBuilder();
+        all.getOutliersBuilder().setErrorPercent(100);
+        ServiceState state = new ServiceState(
+                new ResolvedService("shop", 7, all.build(), 30, false, List.of(), List.of()),
+                TrafficPolicy.getDefaultInstance());
+
+        assertThat(ClusterBuilder.of(name("shop"), state, GRPC)
+                        .getOutlierDetection()
+                        .getFailurePercentageThreshold()
+                        .getValue())
+                .isEqualTo(99);
+    }
+
+    @Test
+    void anHttpsInstanceKeepsItsHostNameForSni() {
+        InstanceState.Builder named = instance("bank.test", "a", 0).toBuilder();
+        named.getInstanceBuilder().clearPorts().addPortsBuilder().setNumber(443).setProtocol("https");
+
+        assertThat(endpoints(PROXY, TrafficPolicy.getDefaultInstance(), named.build())
+                        .getEndpoints(0)
+                        .getLbEndpoints(0)
+                        .getEndpoint()
+                        .getHostname())
+                .isEqualTo("bank.test");
+    }
+
+    @Test
+    void settingsAndConditionsThatAClientCannotApplyAreReported() throws Exception {
+        TrafficPolicy policy = policy(POLICY.replace("\"attempts\": 3", "\"attempts\": 6, \"per_try_timeout_ms\": 1")
+                .replace("Beta", "host")
+                .replace("/old", "/a//b"));
+
+        assertThat(ClientWarnings.ofGrpcRoutes("shop", policy).toString())
+                .contains("attempts above 5", "budgetPercent", "perTryTimeout", "matches with a query", "header host");
+        assertThat(PolicyWarnings.of(policy).toString()).contains("slowStart", "/a//b is matched as /a/b");
+        assertThat(ClientWarnings.ofRelease(new EnvoyTraits(33, false))).hasSize(1);
+        assertThat(ClientWarnings.ofRelease(new EnvoyTraits(34, false))).isEmpty();
+    }
+
+    @Test
+    void aSidecarClosesIdleConnectionsBeforeCommonServersDo() {
+        var app = new dev.store.server.settings.Endpoint("127.0.0.1", 8080);
+
+        assertThat(ResourceText.of(
+                        Any.pack(ClusterBuilder.application("app", app, false, TrafficPolicy.getDefaultInstance()))))
+                .contains("\"idle_timeout\":\"1s\"");
     }
 }

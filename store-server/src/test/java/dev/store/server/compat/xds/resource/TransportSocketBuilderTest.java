@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which clients and servers use TLS, depending on the policy and on the ports of the instances. */
 class TransportSocketBuilderTest {
-    private static final NodeInfo PLAIN = new NodeInfo("default", "", "", false, false, false);
-    private static final NodeInfo CERTIFIED = new NodeInfo("default", "", "", false, false, true);
-    private static final NodeInfo PROXY = new NodeInfo("default", "", "", true, false, true);
+    private static final NodeInfo PLAIN = new NodeInfo("default", "", "", false, false, false, EnvoyTraits.UNKNOWN);
+    private static final NodeInfo CERTIFIED = new NodeInfo("default", "", "", false, false, true, EnvoyTraits.UNKNOWN);
+    private static final NodeInfo PROXY = new NodeInfo("default", "", "", true, false, true, EnvoyTraits.UNKNOWN);
     private static final Port OLD =
             Port.newBuilder().setNumber(80).setProtocol("grpc").build();
     private static final Port NEW =

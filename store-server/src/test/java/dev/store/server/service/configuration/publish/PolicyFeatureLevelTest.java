@@ -52,6 +52,7 @@ class PolicyFeatureLevelTest {
         Records records = new Records(
                 replica, new Reads(replica, pool, timeout), new RecordFeed(List.of(), failure -> {}), timeout);
         PolicyParser parser = new PolicyParser(ConfigModule.trees());
+        parser.upgradeCheck().open(replica, records);
         ConfigView entries = new ConfigView(neverCalled(ConfigView.Listener.class));
         PolicyPublication rule = new PolicyPublication(
                 parser,
@@ -91,5 +92,13 @@ class PolicyFeatureLevelTest {
         String policy = "{tls: {mode: mutual}, route: {match: {headers: {authorization: x}}, timeout: 1s}}";
 
         assertThatCode(() -> validate(FeatureLevel.PROXY_POLICIES - 1, policy)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keep-double-slashes: false", "connectionIdleTimeout: 0", "route: {name: 🚀}"})
+    void aLaterFieldWaitsForALaterLevel(String policy) {
+        assertThatThrownBy(() -> validate(FeatureLevel.APPLICATIONS - 1, policy))
+                .hasMessageContaining("finish the upgrade");
+        assertThatCode(() -> validate(FeatureLevel.APPLICATIONS, policy)).doesNotThrowAnyException();
     }
 }
