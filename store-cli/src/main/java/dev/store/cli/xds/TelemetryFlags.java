@@ -20,7 +20,7 @@ final class TelemetryFlags {
             names = "--metrics",
             paramLabel = "[IP:]PORT",
             order = 32,
-            description = "For Envoy: serve Prometheus metrics on this port. Default IP: 0.0.0.0.")
+            description = "For Envoy: serve Prometheus metrics and /ready on this port. Default IP: 0.0.0.0.")
     String metrics = "";
 
     @Option(

@@ -27,6 +27,7 @@ public final class XdsCommands extends GroupCommand {
         return new CommandLine(new XdsCommands(context))
                 .addSubcommand(new XdsBootstrap(context))
                 .addSubcommand(new XdsClients(context))
-                .addSubcommand(new XdsDump(context));
+                .addSubcommand(new XdsDump(context))
+                .addSubcommand(new XdsDrain(context));
     }
 }
