@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLServerSocket;
 
 /**
  * An HTTP instance on loopback. Its responses name its port in the header {@code instance}, and the path that it got in {@code path}.
  * A request can ask it to close the connection ({@code x-hang-up}), to fail ({@code x-status}) or to wait ({@code x-wait-seconds}).
+ * {@code x-respond} gives the whole response, with bars for line breaks. After an upgrade to WebSocket, it echoes all bytes.
  */
 public final class Backend implements AutoCloseable {
     private final ServerSocket socket;
@@ -28,6 +30,10 @@ public final class Backend implements AutoCloseable {
     public Backend(ServerSocketFactory sockets) {
         try {
             socket = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+            if (socket instanceof SSLServerSocket tls) {
+                // Envoy offers this version only if it is told to.
+                tls.setEnabledProtocols(new String[] {"TLSv1.3"});
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -76,6 +82,22 @@ public final class Backend implements AutoCloseable {
                 }
                 if (!request.header("x-wait-seconds").isEmpty()) {
                     Await.sleep(Duration.ofSeconds(Long.parseLong(request.header("x-wait-seconds"))));
+                }
+                if (request.header("upgrade").equalsIgnoreCase("websocket")) {
+                    connection
+                            .getOutputStream()
+                            .write("HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n"
+                                    .getBytes(StandardCharsets.UTF_8));
+                    connection.getInputStream().transferTo(connection.getOutputStream());
+                    return;
+                }
+                if (!request.header("x-respond").isEmpty()) {
+                    connection
+                            .getOutputStream()
+                            .write(request.header("x-respond")
+                                    .replace("|", "\r\n")
+                                    .getBytes(StandardCharsets.UTF_8));
+                    continue;
                 }
                 String response = "HTTP/1.1 " + request.headers().getOrDefault("x-status", "200")
                         + " OK\r\ncontent-length: 0\r\ninstance: " + port() + "\r\npath: "

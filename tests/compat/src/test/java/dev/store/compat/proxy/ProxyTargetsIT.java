@@ -35,7 +35,7 @@ class ProxyTargetsIT {
         mesh = new SecuredMesh("targets");
         envoy = mesh.envoy(
                 "targets-caller",
-                "--listen 127.0.0.1:%d --tcp %d=redis --tcp %d=sessions --tcp %d=postgres"
+                "--listen 127.0.0.1:%d --tcp %d=redis --tcp %d=sessions --tcp %d=postgres --zone a"
                         .formatted(HTTP, REDIS, PRIMARY, POSTGRES));
     }
 
@@ -165,5 +165,16 @@ class ProxyTargetsIT {
 
             proxy.await("a new service", () -> RawHttp.get(port, "web", "/").status() == 200);
         }
+    }
+
+    @Test
+    void aRetryLeavesTheZoneOfADeadInstance() {
+        int remote = mesh.backend().port();
+        mesh.register(SecuredMesh.instance("zoned", "1", Ports.free()).setZone("a"));
+        mesh.register(SecuredMesh.instance("zoned", "2", remote).setZone("b"));
+        mesh.publish("store.traffic", "zoned", "retry: {attempts: 2}\nejection: {maxPercent: 0}");
+        envoy.await("the policy", () -> reached("zoned", "/") == remote);
+
+        assertThat(replies(() -> "" + reached("zoned", "/"))).containsExactly("" + remote);
     }
 }

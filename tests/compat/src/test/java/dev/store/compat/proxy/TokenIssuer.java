@@ -35,9 +35,13 @@ final class TokenIssuer {
 
     /** The value of an Authorization header. A negative lifetime gives an expired token. */
     String bearer(String issuer, String audience, String subject, Duration lifetime) throws GeneralSecurityException {
-        String claims = "{\"iss\":\"%s\",\"aud\":\"%s\",\"sub\":\"%s\",\"exp\":%d}"
+        return bearer("{\"iss\":\"%s\",\"aud\":\"%s\",\"sub\":\"%s\",\"exp\":%d}"
                 .formatted(
-                        issuer, audience, subject, Instant.now().plus(lifetime).getEpochSecond());
+                        issuer, audience, subject, Instant.now().plus(lifetime).getEpochSecond()));
+    }
+
+    /** The same for claims that are given as JSON. */
+    String bearer(String claims) throws GeneralSecurityException {
         String signed = encode(bytes("{\"alg\":\"ES256\"}")) + "." + encode(bytes(claims));
         Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
         signature.initSign(keys.getPrivate());
