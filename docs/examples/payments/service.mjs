@@ -54,6 +54,4 @@ const server = http.createServer(async (request, response) => {
   const reply = await call.catch((error) => ({ status: 502, body: `${error.message}\n` }));
   response.writeHead(reply.status, { "content-type": "text/plain" }).end(`${name} > ${reply.body}`);
 });
-// The sidecar closes idle connections. If the server did, a request could arrive just as it closes one.
-server.keepAliveTimeout = 0;
 server.listen(Number(port), "127.0.0.1");
