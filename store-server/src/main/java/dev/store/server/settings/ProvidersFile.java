@@ -1,15 +1,19 @@
 package dev.store.server.settings;
 
+import com.nimbusds.jwt.SignedJWT;
 import dev.store.api.files.FileAccess;
 import dev.store.api.text.PrintableText;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.YamlFields;
 import dev.store.server.core.settings.YamlFields.Invalid;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +32,16 @@ final class ProvidersFile {
     private static final int MAX_PROVIDERS = 32;
     private static final Pattern TRUST_DOMAIN = Pattern.compile("[a-z0-9._-]{1,255}");
     private static final Pattern ROLE = Pattern.compile("([\\w.@+-]{1,64})(?:\\$\\{([^{}]+)}([\\w.@+-]{0,64}))?");
-    private static final List<String> JWT_KEYS =
-            List.of("issuer", "audience", "keys", "ca", "token-file", "subject-claim", "groups-claim", "local-users");
+    private static final List<String> JWT_KEYS = List.of(
+            "issuer",
+            "issuer-from",
+            "audience",
+            "keys",
+            "ca",
+            "token-file",
+            "subject-claim",
+            "groups-claim",
+            "local-users");
 
     private ProvidersFile() {}
 
@@ -123,7 +135,10 @@ final class ProvidersFile {
     }
 
     private static IdentityProvider.Jwt jwt(YamlFields fields, boolean spiffe) {
-        String issuer = fields.text("issuer", "");
+        fields.check(
+                !fields.has("issuer") || !fields.has("issuer-from"), "issuer-from", "is set", "either it or issuer");
+        String issuer =
+                path(fields, "issuer-from").map(ProvidersFile::issuerOf).orElseGet(() -> fields.text("issuer", ""));
         fields.check(
                 spiffe || !issuer.isEmpty(), "issuer", "is missing", "the iss claim of the tokens, or trust-domain");
         fields.check(fields.has("audience"), "audience", "is missing", "the aud claim of tokens for this cluster");
@@ -147,6 +162,23 @@ final class ProvidersFile {
                 fields.strings("audience"),
                 new IdentityProvider.Keys(keys, path(fields, "ca"), path(fields, "token-file")),
                 fields.text("subject-claim", "sub"));
+    }
+
+    /** The token is not verified, because the file is as trusted as the settings. No message quotes it. */
+    private static String issuerOf(Path token) {
+        String expected = "a file with a JWT that has an iss claim";
+        try (InputStream in = Files.newInputStream(token)) {
+            String text = new String(in.readNBytes((int) MAX_BYTES), StandardCharsets.UTF_8);
+            String issuer = SignedJWT.parse(text.strip()).getJWTClaimsSet().getIssuer();
+            if (issuer == null || issuer.isEmpty()) {
+                throw new Invalid("issuer-from: " + token + " names no issuer", expected);
+            }
+            return issuer;
+        } catch (IOException e) {
+            throw new Invalid("issuer-from: " + token + " cannot be read: " + FileAccess.readFailure(e), expected);
+        } catch (ParseException e) {
+            throw new Invalid("issuer-from: " + token + " is not a JWT", expected);
+        }
     }
 
     private static RoleRule rule(YamlFields fields, String subjectClaim, String groupsClaim) {
