@@ -1,6 +1,7 @@
 package dev.store.server.process;
 
 import dev.store.raft.NamedThreads;
+import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.server.StoreServer;
@@ -19,7 +20,9 @@ import dev.store.server.settings.SettingsPrinter;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +87,11 @@ public final class NodeProcess implements FatalHandler {
                 + settings.client().advertise() + " (raft " + settings.raft().advertise() + ", data "
                 + settings.node().data().toAbsolutePath().normalize() + ", pid " + pid + ")");
         out.flush();
+        SystemdReadiness.report(process::info);
+    }
+
+    private synchronized Optional<ReplicaInfo> info() {
+        return Optional.ofNullable(server).map(running -> running.replica().info());
     }
 
     /**
@@ -152,6 +160,7 @@ public final class NodeProcess implements FatalHandler {
     }
 
     private synchronized void open() {
+        Instant startedAt = Instant.now();
         try {
             server = startServer();
             if (settings.node().warmUp()) {
@@ -159,7 +168,12 @@ public final class NodeProcess implements FatalHandler {
                 warmUp.start();
             }
         } catch (TlsException e) {
-            throw new StartFailure(ExitCode.BAD_SETTINGS, String.valueOf(e.getMessage()), e);
+            boolean temporary = settings.tls()
+                    .certificate()
+                    .filter(file -> LateClock.precedes(file, startedAt))
+                    .isPresent();
+            throw new StartFailure(
+                    temporary ? ExitCode.FAILED : ExitCode.BAD_SETTINGS, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new StartFailure(
                     ExitCode.ADDRESS_UNAVAILABLE,
