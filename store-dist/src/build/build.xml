@@ -16,7 +16,7 @@
       <fileset dir="${checkout}" includes="bin/store,LICENSE,NOTICE"/>
     </copy>
     <copy todir="${layout}/conf">
-      <fileset dir="${checkout}/deploy" includes="systemd/*,prometheus/*,grafana/*" excludes="**/*-test.yml"/>
+      <fileset dir="${checkout}/deploy" includes="systemd/*,prometheus/*,grafana/*,helm/**" excludes="**/*-test.yml"/>
     </copy>
     <exec executable="bash" failonerror="true">
       <arg file="${module}/src/build/collect-jars.sh"/>

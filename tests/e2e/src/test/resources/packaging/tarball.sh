@@ -7,6 +7,7 @@ mkdir '/opt/my apps'
 tar -xzf /input/store-*.tar.gz -C '/opt/my apps'
 ln -s '/opt/my apps'/store-*/bin/store /usr/local/bin/store
 mount --bind -o ro '/opt/my apps' '/opt/my apps'
+grep -q StoreNoLeader '/opt/my apps'/store-*/conf/helm/files/alerts.yml
 
 # The modules of a JRE, and a PATH with basic tools only: no javac and no Maven.
 modules=$(/jdk/bin/java --list-modules | sed 's/@.*//' | grep -E '^java\.|^jdk\.(crypto|management|naming|net|unsupported$|zipfs)' | paste -sd,)

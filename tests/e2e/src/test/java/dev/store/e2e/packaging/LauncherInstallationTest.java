@@ -183,4 +183,15 @@ class LauncherInstallationTest {
         environment.put("STORE_HEAP_PERCENT", "60%");
         assertRefused(run(home, "server"), "60% (expected: a whole number from 10 to 90)");
     }
+
+    @Test
+    void theHeapOfTheSyncCanFollowTheMemoryLimit() throws Exception {
+        createJar(home.resolve("lib/kubernetes/store-kubernetes-1.0.jar"));
+        assertThat(run(home, "kubernetes", "sync").output()).contains("-Xmx112m");
+
+        environment.put("STORE_HEAP_PERCENT", "50");
+        assertThat(run(home, "kubernetes", "sync").output())
+                .contains("-XX:MaxRAMPercentage=50")
+                .doesNotContain("-Xmx");
+    }
 }
