@@ -1,6 +1,9 @@
 # The values of the chart. docs/operations/kubernetes.md has the commands.
 # NAME below is the release's name, followed by "-store" unless it contains "store".
 
+# Replaces NAME. It cannot be changed later, because the members' names and volumes contain it.
+fullnameOverride: ""
+
 image:
   # Build the image with the Dockerfile in Store's tarball, and push it to your registry. Store publishes no image, so the
   # default names no public registry: it only matches an image that you have loaded onto the nodes.
@@ -10,6 +13,18 @@ image:
   pullPolicy: IfNotPresent
   # Names of Secrets with registry credentials.
   pullSecrets: []
+
+members:
+  # false runs only the sync or the backup, against externalStore.
+  enabled: true
+
+externalStore:
+  # For example: ["store-1.example.com:7400", "store-2.example.com:7400"]
+  endpoints: []
+  # Whether to use TLS, with the key ca.crt of the Secret tls.secretName.
+  tls: true
+  # A Secret whose key "token" is a Store token. Default: the pod's service-account token, if serviceAccountTokens.enabled.
+  tokenSecretName: ""
 
 # The number of pods. Changing it never changes the membership; `store member` does that.
 replicas: 3
@@ -34,10 +49,13 @@ root:
 # Authentication of pods by their service-account tokens. The backup and the sync need it.
 serviceAccountTokens:
   enabled: true
-  # `kubectl get --raw /.well-known/openid-configuration` shows the issuer of your cluster.
+  # While "issuer" has its default, members use the issuer of their own token instead.
+  detectIssuer: true
   issuer: https://kubernetes.default.svc.cluster.local
   # The API server's signing keys. Members send their own token to this URL.
   keys: https://kubernetes.default.svc/openid/v1/jwks
+  # true if "keys" is a public URL: members then trust the JVM's CAs instead of the cluster's, and send no token.
+  publicKeys: false
   audience: store
   # For example: [{subject: "system:serviceaccount:shop:web", roles: [reader]}]
   rules: []
@@ -63,7 +81,10 @@ resources:
 spreadOverNodes: required
 
 # These apply to the members.
+podLabels: {}
 podAnnotations: {}
+# The chart adds the term for spreadOverNodes.
+affinity: {}
 priorityClassName: ""
 extraEnv: []
 extraVolumes: []
@@ -85,6 +106,13 @@ podSecurityContext:
 service:
   type: ClusterIP
   annotations: {}
+  loadBalancerSourceRanges: []
+
+# A NetworkPolicy that opens the Raft port to members only, and closes all other ports but the client port.
+networkPolicy:
+  enabled: false
+  # The peers that may use the client port besides the release's pods, as in a NetworkPolicy's "from". Default: all.
+  clients: []
 
 # An Ingress for the console and its JSON API. The controller must connect to the members with HTTPS.
 ingress:
@@ -105,7 +133,7 @@ serviceMonitor:
   interval: 15s
   labels: {}
 
-# A PrometheusRule with the alerts of deploy/prometheus/alerts.yml.
+# A PrometheusRule with the alerts of deploy/prometheus/alerts.yml and sync-alerts.yml.
 alerts:
   enabled: false
   labels: {}
@@ -123,6 +151,10 @@ backup:
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 512Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
+  extraEnv: []
 
 # Starts a new cluster of one member from a backup, unless the member's volume has data.
 restore:
@@ -145,8 +177,21 @@ sync:
   toIstio: []
   # Configuration groups that ConfigMaps may mirror.
   configGroups: []
+  # Permissions that some annotations of a Service need: store.dev/version-label, and store.dev/address with node-port or ingress.
+  watchPods: false
+  watchNodes: false
+  watchIngresses: false
   # For example: [--dry-run]
   extraArgs: []
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
+  extraEnv: []
+  # The Job that creates the sync's role has the labels and annotations above, and these.
+  setup:
+    podLabels: {}
+    podAnnotations: {}
+  # The heap may grow to half of the memory limit.
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 384Mi}

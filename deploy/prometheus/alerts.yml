@@ -13,8 +13,8 @@ groups:
       - alert: StoreNoLeader
         # Members that are down export nothing, and service discovery may drop their targets altogether.
         expr: |
-          max by (job) (store_raft_has_leader) == 0
-          or max by (job) (up{job="store"}) == 0
+          max by (namespace, job) (store_raft_has_leader) == 0
+          or max by (namespace, job) (up{job="store"}) == 0
           or (absent(up{job="store"}) unless on () store_raft_has_leader)
         for: 1m
         labels:
@@ -25,9 +25,9 @@ groups:
       # A cluster that has always had one voter has no redundancy to lose.
       - alert: StoreNoFailureTolerance
         expr: |
-          count by (job) (store_ready == 1 unless on (job, instance) store_raft_role{role="learner"} == 1)
-            == floor(max by (job) (store_raft_voters) / 2) + 1
-          and max by (job) (max_over_time(store_raft_voters[1d])) >= 2
+          count by (namespace, job) (store_ready == 1 unless on (namespace, job, instance) store_raft_role{role="learner"} == 1)
+            == floor(max by (namespace, job) (store_raft_voters) / 2) + 1
+          and max by (namespace, job) (max_over_time(store_raft_voters[1d])) >= 2
         for: 2m
         labels:
           severity: warning
@@ -36,9 +36,9 @@ groups:
           description: "Writes need every voter that is ready now. Restart or replace the missing members, or add a voter."
       - alert: StoreQuorumAtRisk
         expr: |
-          count by (job) (store_ready == 1 unless on (job, instance) store_raft_role{role="learner"} == 1)
-            <= floor(max by (job) (store_raft_voters) / 2) + 1
-          and max by (job) (store_raft_voters) >= 2
+          count by (namespace, job) (store_ready == 1 unless on (namespace, job, instance) store_raft_role{role="learner"} == 1)
+            <= floor(max by (namespace, job) (store_raft_voters) / 2) + 1
+          and max by (namespace, job) (store_raft_voters) >= 2
         for: 5m
         labels:
           severity: critical
@@ -63,7 +63,7 @@ groups:
           summary: "{{ $labels.instance }} has a fault: {{ $labels.cause }}"
           description: "`store status` has the details. Compare the sync times and round trips of the members."
       - alert: StoreManyElections
-        expr: max by (job) (changes(store_raft_term[15m])) > 3
+        expr: max by (namespace, job) (changes(store_raft_term[15m])) > 3
         for: 1m
         labels:
           severity: warning
@@ -95,7 +95,7 @@ groups:
           summary: "memory for {{ $labels.of }} is nearly used up"
           description: "Requests that need more than this memory budget fail. Delete data, or raise -Xmx on all members."
       - alert: StoreFailoverOverflow
-        expr: max by (job) (store_failover_overflow) > 0
+        expr: max by (namespace, job) (store_failover_overflow) > 0
         for: 10m
         labels:
           severity: warning
@@ -119,7 +119,7 @@ groups:
           summary: "a certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Replace the files of `tls.certificate`, `tls.key` and `tls.authorities`; they are reloaded without a restart."
       - alert: StoreCallsSlow
-        expr: histogram_quantile(0.99, sum by (job, method, le) (rate(store_call_seconds_bucket{service="store.v1.KV"}[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (namespace, job, method, le) (rate(store_call_seconds_bucket{service="store.v1.KV"}[5m]))) > 1
         for: 10m
         labels:
           severity: warning
@@ -128,8 +128,8 @@ groups:
           description: "Check the disks first, because each write waits for an fsync on a majority."
       - alert: StoreCallsFail
         expr: |
-          sum by (job) (rate(store_calls_total{code=~"UNAVAILABLE|INTERNAL|UNKNOWN|DATA_LOSS"}[5m]))
-            / sum by (job) (rate(store_calls_total[5m])) > 0.05
+          sum by (namespace, job) (rate(store_calls_total{code=~"UNAVAILABLE|INTERNAL|UNKNOWN|DATA_LOSS"}[5m]))
+            / sum by (namespace, job) (rate(store_calls_total[5m])) > 0.05
         for: 5m
         labels:
           severity: warning
@@ -137,7 +137,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of all calls fail"
           description: "The members log requests that fail with an internal error. The other failures mean that there is no leader."
       - alert: StoreCallsRefused
-        expr: sum by (job, instance) (rate(store_calls_total{code="RESOURCE_EXHAUSTED"}[5m])) > 0
+        expr: sum by (namespace, job, instance) (rate(store_calls_total{code="RESOURCE_EXHAUSTED"}[5m])) > 0
         for: 10m
         labels:
           severity: warning
@@ -153,7 +153,7 @@ groups:
           summary: "a watch at {{ $labels.instance }} is {{ $value }} revisions behind"
           description: "The client reads too slowly, and receives changes late."
       - alert: StoreServicesProtected
-        expr: max by (job) (store_services_protected) > 0
+        expr: max by (namespace, job) (store_services_protected) > 0
         for: 5m
         labels:
           severity: warning
@@ -161,7 +161,7 @@ groups:
           summary: "{{ $value }} services have too few healthy instances"
           description: "Clients also receive their unhealthy instances. `store service list` marks these services."
       - alert: StoreConfigNotTakenOver
-        expr: sum by (job) (store_config_receipts{result="failed"}) > 0
+        expr: sum by (namespace, job) (store_config_receipts{result="failed"}) > 0
         for: 5m
         labels:
           severity: warning

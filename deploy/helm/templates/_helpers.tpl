@@ -1,8 +1,10 @@
+{{/* `helm upgrade --reuse-values` omits the defaults of values that the installed chart lacked, so templates accept their absence. */}}
+
 {{/* The prefix of all object names. The limit leaves room for the suffixes that the chart and Kubernetes append. */}}
 {{- define "store.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-store" .Release.Name) (contains "store" .Release.Name) -}}
+{{- $name := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-store" .Release.Name) (contains "store" .Release.Name)) -}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" $name) -}}
-{{- fail (printf "the release name gives the name %q (expected: at most 40 of a-z, 0-9 and '-', starting with a letter)" $name) -}}
+{{- fail (printf "the release name or fullnameOverride gives the name %q (expected: at most 40 of a-z, 0-9 and '-', starting with a letter)" $name) -}}
 {{- end -}}
 {{- $name -}}
 {{- end -}}
@@ -21,6 +23,29 @@ app.kubernetes.io/version: {{ (first .).Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
 {{- end -}}
 
+{{/* The labels and annotations of a pod. Takes (list $ COMPONENT VALUES), where VALUES has podLabels and podAnnotations. */}}
+{{- define "store.podMetadata" -}}
+{{- $own := include "store.labels" (initial .) -}}
+labels:
+  {{- $own | nindent 2 }}
+  {{- range $name, $value := (last .).podLabels }}
+  {{- if hasKey (fromYaml $own) $name }}{{ fail (printf "the pod label %s is set by the chart; remove it" $name) }}{{ end }}
+  {{ quote $name }}: {{ quote $value }}
+  {{- end }}
+{{- with (last .).podAnnotations }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{/* Not empty if the release runs members. Two values must agree, so that one mistake cannot stop a cluster. */}}
+{{- define "store.hasMembers" -}}
+{{- $members := dig "enabled" true (.Values.members | default dict) -}}
+{{- if ne $members (empty (.Values.externalStore).endpoints) -}}
+{{- fail "members.enabled: false and externalStore.endpoints need each other; set both, or neither" -}}
+{{- end -}}
+{{- if $members }}true{{ end -}}
+{{- end -}}
+
 {{/* The name, namespace and labels of an object. Takes (list $ NAME-SUFFIX COMPONENT). */}}
 {{- define "store.metadata" -}}
 name: {{ include "store.name" (first .) }}{{ index . 1 }}
@@ -34,10 +59,14 @@ labels:
 {{ include "store.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
-{{/* The client addresses of the initial members. */}}
+{{/* The client addresses of the initial members, or of the external Store. */}}
 {{- define "store.endpoints" -}}
+{{- if include "store.hasMembers" . -}}
 {{- range $i := until (int .Values.initialMembers) -}}
 {{ if $i }},{{ end }}{{ include "store.name" $ }}-{{ $i }}.{{ include "store.memberDomain" $ }}:7400
+{{- end -}}
+{{- else -}}
+{{ join "," .Values.externalStore.endpoints }}
 {{- end -}}
 {{- end -}}
 
@@ -90,11 +119,23 @@ securityContext:
     drop: [ALL]
 {{- end -}}
 
-{{/* The environment, mounts and volumes of a pod that calls Store with its service-account token. */}}
+{{/* How the chart's pods connect to Store: the keys of externalStore, also for the release's own members. */}}
+{{- define "store.connection" -}}
+{{- $external := ternary (.Values.externalStore | default dict) dict (empty (include "store.hasMembers" .)) -}}
+tls: {{ dig "tls" true $external }}
+tokenSecretName: {{ dig "tokenSecretName" "" $external | quote }}
+{{- end -}}
+
+{{/* The environment, mounts and volumes of a pod that calls Store. */}}
 {{- define "store.clientEnv" -}}
+{{- $connection := include "store.connection" . | fromYaml -}}
 - {name: STORE_ENDPOINTS, value: {{ include "store.endpoints" . | quote }}}
+{{- if $connection.tls }}
 - {name: STORE_CA, value: /var/run/store/ca.crt}
+{{- end }}
+{{- if or $connection.tokenSecretName .Values.serviceAccountTokens.enabled }}
 - {name: STORE_TOKEN, value: "@/var/run/store/token"}
+{{- end }}
 {{- end -}}
 
 {{- define "store.clientMounts" -}}
@@ -103,20 +144,30 @@ securityContext:
 {{- end -}}
 
 {{- define "store.clientVolumes" -}}
-{{- if not .Values.serviceAccountTokens.enabled -}}
+{{- $connection := include "store.connection" . | fromYaml -}}
+{{- if and (include "store.hasMembers" .) (not .Values.serviceAccountTokens.enabled) -}}
 {{- fail "the backup and the sync authenticate with service-account tokens; set serviceAccountTokens.enabled to true" -}}
 {{- end -}}
 - name: credentials
   projected:
     sources:
+      {{- if $connection.tokenSecretName }}
+      - secret:
+          name: {{ quote $connection.tokenSecretName }}
+          items:
+            - {key: token, path: token}
+      {{- else }}
       - serviceAccountToken:
           path: token
           audience: {{ quote .Values.serviceAccountTokens.audience }}
           expirationSeconds: 3600
+      {{- end }}
+      {{- if $connection.tls }}
       - secret:
           name: {{ include "store.tlsSecret" . }}
           items:
             - {key: ca.crt, path: ca.crt}
+      {{- end }}
 - name: tmp
   emptyDir: {}
 {{- end -}}

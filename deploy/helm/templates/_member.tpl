@@ -43,3 +43,17 @@ volumeMounts:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end -}}
+
+{{/* The value "affinity", with the term that spreads the members over nodes. */}}
+{{- define "store.memberAffinity" -}}
+{{- $selector := include "store.selector" (list . "member") | fromYaml -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) -}}
+{{- if eq .Values.spreadOverNodes "preferred" -}}
+{{- $term = dict "weight" 100 "podAffinityTerm" $term -}}
+{{- end -}}
+{{- $affinity := deepCopy (.Values.affinity | default dict) -}}
+{{- $anti := $affinity.podAntiAffinity | default dict -}}
+{{- $field := print .Values.spreadOverNodes "DuringSchedulingIgnoredDuringExecution" -}}
+{{- $_ := set $anti $field (append (get $anti $field | default list) $term) -}}
+{{- toYaml (set $affinity "podAntiAffinity" $anti) -}}
+{{- end -}}

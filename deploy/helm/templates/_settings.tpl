@@ -55,8 +55,14 @@ access:
 {{- $providers := .Values.identityProviders -}}
 {{- if $tokens.enabled -}}
   {{- $own := "/var/run/secrets/kubernetes.io/serviceaccount" -}}
-  {{- $provider := dict "name" "k8s" "rules" $rules "ca" (print $own "/ca.crt") "token-file" (print $own "/token") -}}
-  {{- $providers = prepend $providers (merge $provider (pick $tokens "issuer" "keys" "audience")) -}}
+  {{- $provider := merge (dict "name" "k8s" "rules" $rules) (pick $tokens "issuer" "keys" "audience") -}}
+  {{- if not $tokens.publicKeys -}}
+    {{- $provider = merge $provider (dict "ca" (print $own "/ca.crt") "token-file" (print $own "/token")) -}}
+  {{- end -}}
+  {{- if and $tokens.detectIssuer (eq $tokens.issuer "https://kubernetes.default.svc.cluster.local") -}}
+    {{- $provider = set (omit $provider "issuer") "issuer-from" (print $own "/token") -}}
+  {{- end -}}
+  {{- $providers = prepend $providers $provider -}}
 {{- end -}}
 {{- toYaml (dict "providers" $providers) -}}
 {{- end -}}

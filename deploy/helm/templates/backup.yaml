@@ -29,12 +29,14 @@ spec:
       activeDeadlineSeconds: 21600
       template:
         metadata:
-          labels:
-            {{- include "store.labels" (list . "backup") | nindent 12 }}
+          {{- include "store.podMetadata" (list . "backup" .Values.backup) | nindent 10 }}
         spec:
           {{- include "store.pod" . | nindent 10 }}
           serviceAccountName: {{ include "store.name" . }}-backup
           restartPolicy: Never
+          {{- with .Values.backup.affinity }}
+          affinity: {{- toYaml . | nindent 12 }}
+          {{- end }}
           containers:
             - name: backup
               {{- include "store.container" . | nindent 14 }}
@@ -45,6 +47,9 @@ spec:
                 {{- include "store.clientEnv" . | nindent 16 }}
                 - {name: STORE_TIMEOUT, value: 30s}
                 - {name: STORE_BACKUP_KEEP, value: {{ quote .Values.backup.keep }}}
+                {{- with .Values.backup.extraEnv }}
+                {{- toYaml . | nindent 16 }}
+                {{- end }}
               volumeMounts:
                 {{- include "store.clientMounts" . | nindent 16 }}
                 - {name: backups, mountPath: /var/backups/store}

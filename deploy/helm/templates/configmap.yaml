@@ -1,3 +1,4 @@
+{{- if include "store.hasMembers" . -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -9,3 +10,4 @@ data:
     {{- include "store.providers" . | nindent 4 }}
   # Not in store.yaml, so that a change of replicas restarts no pod.
   witnesses: {{ print (include "store.witnesses" .) "\n" | quote }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if include "store.hasMembers" . -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -7,3 +8,4 @@ spec:
   selector:
     matchLabels:
       {{- include "store.selector" (list . "member") | nindent 6 }}
+{{- end }}

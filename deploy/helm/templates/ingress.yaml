@@ -1,4 +1,5 @@
 {{- if .Values.ingress.enabled -}}
+{{- if not (include "store.hasMembers" .) }}{{ fail "ingress.enabled needs members.enabled" }}{{ end -}}
 {{- $host := required "ingress.host is not set (expected: the host name of the console)" .Values.ingress.host -}}
 apiVersion: networking.k8s.io/v1
 kind: Ingress

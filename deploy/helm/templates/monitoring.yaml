@@ -1,6 +1,7 @@
 {{- $name := include "store.name" . -}}
 {{- $monitor := .Values.serviceMonitor -}}
 {{- if $monitor.enabled }}
+{{- if include "store.hasMembers" . }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -31,6 +32,7 @@ spec:
       relabelings:
         - {action: replace, targetLabel: job, replacement: {{ $name }}}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
 {{- if .Values.sync.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -50,10 +52,6 @@ spec:
 {{- end }}
 {{- end }}
 {{- if .Values.alerts.enabled }}
-{{- $rules := .Files.Get "files/alerts.yml" }}
-{{- if not (contains "groups:" $rules) }}
-{{- fail "files/alerts.yml has no rules (expected: a symbolic link to deploy/prometheus/alerts.yml, or a copy of that file)" }}
-{{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -63,5 +61,11 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- $rules | replace `job="store"` (printf "job=%q" $name) | nindent 2 }}
+  groups:
+    {{- if include "store.hasMembers" . }}
+    {{- include "store.alerts" (list . "alerts.yml" $name) | nindent 4 }}
+    {{- end }}
+    {{- if .Values.sync.enabled }}
+    {{- include "store.alerts" (list . "sync-alerts.yml" (print $name "-sync")) | nindent 4 }}
+    {{- end }}
 {{- end }}

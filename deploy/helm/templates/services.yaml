@@ -1,3 +1,4 @@
+{{- if include "store.hasMembers" . -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,7 +22,12 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  {{- if ne $.Values.service.type "LoadBalancer" }}{{ fail "service.loadBalancerSourceRanges needs service.type: LoadBalancer" }}{{ end }}
+  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector:
     {{- include "store.selector" (list . "member") | nindent 4 }}
   ports:
     - {name: https, port: 7400, targetPort: client, appProtocol: https}
+{{- end }}

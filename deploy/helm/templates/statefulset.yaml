@@ -1,3 +1,4 @@
+{{- if include "store.hasMembers" . -}}
 {{- $name := include "store.name" . -}}
 {{- $selector := include "store.selector" (list . "member") -}}
 {{- if lt (int .Values.replicas) (int .Values.initialMembers) -}}
@@ -27,8 +28,7 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "store.labels" (list . "member") | nindent 8 }}
+      {{- include "store.podMetadata" (list . "member" (dict "podLabels" .Values.podLabels)) | nindent 6 }}
       annotations:
         # Members read their settings only at startup, so a change must restart them.
         checksum/settings: {{ print (include "store.settings" .) (include "store.providers" .) | sha256sum | quote }}
@@ -43,23 +43,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
-      {{- if eq .Values.spreadOverNodes "required" }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- $selector | nindent 18 }}
-      {{- else }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- $selector | nindent 20 }}
-      {{- end }}
+      affinity: {{- include "store.memberAffinity" . | nindent 8 }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -146,3 +130,4 @@ spec:
         name: data
       spec:
         {{- include "store.claim" .Values.storage | nindent 8 }}
+{{- end }}

@@ -4,12 +4,15 @@ runs the hook. A Job's pod template is immutable, so the Job's name contains a h
 */ -}}
 {{- define "store.syncSetupPod" -}}
 metadata:
-  labels:
-    {{- include "store.labels" (list . "sync-setup") | nindent 4 }}
+  {{- $values := mergeOverwrite (deepCopy .Values.sync) (.Values.sync.setup | default dict) }}
+  {{- include "store.podMetadata" (list . "sync-setup" $values) | nindent 2 }}
 spec:
   {{- include "store.pod" . | nindent 2 }}
   serviceAccountName: {{ include "store.name" . }}-sync-setup
   restartPolicy: OnFailure
+  {{- with .Values.sync.affinity }}
+  affinity: {{- toYaml . | nindent 4 }}
+  {{- end }}
   containers:
     - name: setup
       {{- include "store.container" . | nindent 6 }}
@@ -35,7 +38,7 @@ spec:
     {{- include "store.clientVolumes" . | nindent 4 }}
 {{- end -}}
 
-{{- if .Values.sync.enabled -}}
+{{- if and .Values.sync.enabled (include "store.hasMembers" .) -}}
 {{- $pod := include "store.syncSetupPod" . -}}
 apiVersion: v1
 kind: ServiceAccount

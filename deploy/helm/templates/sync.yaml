@@ -1,6 +1,9 @@
 {{- if .Values.sync.enabled -}}
 {{- $sync := .Values.sync -}}
 {{- $selector := include "store.selector" (list . "sync") -}}
+{{- if and $sync.watchNamespace $sync.targetNamespace (ne $sync.watchNamespace $sync.targetNamespace) -}}
+{{- fail (printf "sync.targetNamespace is %s (expected: empty, or the same as sync.watchNamespace)" $sync.targetNamespace) -}}
+{{- end -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,11 +24,13 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "store.labels" (list . "sync") | nindent 8 }}
+      {{- include "store.podMetadata" (list . "sync" $sync) | nindent 6 }}
     spec:
       {{- include "store.pod" . | nindent 6 }}
       serviceAccountName: {{ include "store.name" . }}-sync
+      {{- with $sync.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -59,6 +64,9 @@ spec:
           resources: {{- toYaml $sync.resources | nindent 12 }}
           env:
             {{- include "store.clientEnv" . | nindent 12 }}
+            {{- with $sync.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           volumeMounts:
             {{- include "store.clientMounts" . | nindent 12 }}
           ports:

@@ -58,12 +58,12 @@ class PrometheusIT {
 
     @Test
     void eachAlertFiresWhenItShould() throws IOException {
-        for (String file : List.of("alerts.yml", "alerts-test.yml")) {
+        for (String file : List.of("alerts.yml", "alerts-test.yml", "sync-alerts.yml", "sync-alerts-test.yml")) {
             Files.copy(RULES.resolve(file), directory.resolve(file));
         }
         try (ExternalCommand promtool = find("promtool", directory)) {
             Result checked = promtool.run("check", "rules", "alerts.yml");
-            Result tested = promtool.run("test", "rules", "alerts-test.yml");
+            Result tested = promtool.run("test", "rules", "alerts-test.yml", "sync-alerts-test.yml");
 
             assertThat(checked.exitCode()).as(checked.output()).isZero();
             assertThat(tested.exitCode()).as(tested.output()).isZero();

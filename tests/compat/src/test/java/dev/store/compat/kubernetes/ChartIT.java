@@ -175,7 +175,10 @@ class ChartIT {
         try (ChartRelease other = new ChartRelease()) {
             other.deploy(
                     Helm.ALL_OPTIONS,
-                    "--set=sync.toIstio={*},spreadOverNodes=preferred,service.type=NodePort,"
+                    "--set=networkPolicy.enabled=true,networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8,podLabels.team=a,"
+                            + "service.loadBalancerSourceRanges={10.0.0.0/8},sync.extraEnv[0].name=TZ,sync.watchNodes=true,"
+                            + "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack",
+                    "--set=sync.toIstio={*},spreadOverNodes=preferred,service.type=LoadBalancer,"
                             + "image.pullSecrets={registry},storage.className=fast,nodeSelector.disk=ssd,tolerations[0].operator=Exists,"
                             + "podAnnotations.team=a,alerts.labels.team=a,serviceMonitor.labels.team=a,ingress.className=nginx,"
                             + "ingress.tlsSecretName=console,extraEnv[0].name=TZ,extraEnv[0].value=UTC,extraVolumes[0].name=more,"
@@ -185,6 +188,24 @@ class ChartIT {
             awaitText("/apis/rbac.authorization.k8s.io/v1/clusterroles", "store-sync." + other.namespace());
             assertThat(other.read("api/v1", "configmaps/store").json().toString())
                     .contains("ops.example", "console.example");
+        }
+    }
+
+    @Test
+    void syncRunsAloneAgainstAnExternalStore() throws IOException {
+        try (ChartRelease alone = new ChartRelease()) {
+            String token = release.asRoot(0, "store token create west --role administrator 2>/dev/null");
+            alone.connectTo(release, token);
+            alone.deploy("--set=members.enabled=false,externalStore.endpoints={" + release.host("store-0") + ":7400},"
+                    + "externalStore.tokenSecretName=external,tls.secretName=external,"
+                    + "sync.enabled=true,sync.clusterName=west,sync.watchNamespace=" + alone.namespace());
+
+            assertThat(alone.read("apis/apps/v1", "statefulsets").list("items")).isEmpty();
+            assertThat(alone.read("apis/batch/v1", "jobs").list("items")).isEmpty();
+            alone.startTemplate(
+                            "sync",
+                            alone.read("apis/apps/v1", "deployments/store-sync").at("spec.template"))
+                    .awaitProbe("readinessProbe");
         }
     }
 

@@ -75,11 +75,17 @@ final class ChartRelease implements AutoCloseable {
 
     /** Installs or upgrades the release. */
     void deploy(String... flags) {
-        String tokens = "--set=serviceAccountTokens.issuer=%1$s,serviceAccountTokens.keys=%1$s/openid/v1/jwks"
-                .formatted(api.url());
+        String tokens = "--set=serviceAccountTokens.keys=%s/openid/v1/jwks".formatted(api.url());
         Stream<String> upgrade = Stream.of("upgrade", "--install", "store", Helm.CHART, "--reuse-values", tokens);
         ContainerProcess.succeeded(
                 Helm.run(directory, Stream.concat(upgrade, Stream.of(flags)).toArray(String[]::new)));
+    }
+
+    /** Resolves the members of another release, and puts its CA and a token into the Secret {@code external}. */
+    void connectTo(ChartRelease other, String token) throws IOException {
+        create("secrets", "external", "stringData", Map.of("ca.crt", other.file("ca.pem"), "token", token));
+        dns.putAll(other.dns);
+        writeHosts();
     }
 
     void uninstall() {

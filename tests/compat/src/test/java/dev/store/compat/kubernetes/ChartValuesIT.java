@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.Distribution;
 import dev.store.harness.ExternalCommand.Result;
+import dev.store.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,24 +41,61 @@ class ChartValuesIT {
                         "ingress.enabled=true", "ingress.host is not set",
                         "restore.file=a.snapshot", "restore.file needs replicas: 1",
                         "backup.enabled=true,serviceAccountTokens.enabled=false", "set serviceAccountTokens.enabled")
-                .forEach((values, error) -> {
-                    Result result = Helm.run(directory, "template", "store", Helm.CHART, "--set=" + values);
+                .forEach(this::assertRefused);
+        assertRefused("members.enabled=false", "need each other");
+        assertRefused("externalStore.endpoints={a:7400}", "need each other");
+        assertRefused("podLabels.app\\.kubernetes\\.io/name=x", "is set by the chart");
+        assertRefused(
+                "sync.enabled=true,sync.clusterName=east,sync.watchNamespace=a,sync.targetNamespace=b",
+                "the same as sync.watchNamespace");
+    }
 
-                    assertThat(result.exitCode()).as(values).isNotZero();
-                    assertThat(result.output()).contains(error);
-                });
+    private void assertRefused(String values, String error) {
+        Result result = Helm.run(directory, "template", "store", Helm.CHART, "--set=" + values);
+        assertThat(result.exitCode()).as(values).isNotZero();
+        assertThat(result.output()).contains(error);
+    }
+
+    private String render(String values) {
+        return ContainerProcess.succeeded(Helm.run(
+                directory, "template", "shop", Helm.CHART, "--namespace=prod", Helm.ALL_OPTIONS, "--set=" + values));
     }
 
     @Test
-    void alertsAreThoseOfTheProjectWithTheJobOfTheRelease() throws IOException {
-        String alerts = Files.readString(Path.of(Helm.CHART, "../prometheus/alerts.yml"));
+    void usualValuesReachTheirPods() {
+        assertThat(
+                        render(
+                                "enabled=true,fullnameOverride=registry,podLabels.a=x,backup.podAnnotations.b=x,sync.podLabels.c=x,sync.setup.podAnnotations.d=x"))
+                .contains("name: registry-members")
+                .doesNotContain("shop-store")
+                .containsOnlyOnce("\"a\": \"x\"")
+                .containsOnlyOnce(" b: x")
+                .containsOnlyOnce(" d: x")
+                .containsSubsequence("\"c\": \"x\"", "\"c\": \"x\"");
+    }
 
-        assertThat(Helm.run(directory, "template", "shop", Helm.CHART, Helm.ALL_OPTIONS)
-                        .output())
-                .contains(alerts.replace("job=\"store\"", "job=\"shop-store\"")
-                        .indent(2)
-                        .strip())
-                .contains("targetLabel: job, replacement: shop-store");
+    @Test
+    void chosenIssuerStaysAndPublicKeysGetNoToken() {
+        assertThat(render("serviceAccountTokens.issuer=https://oidc.example,serviceAccountTokens.publicKeys=true"))
+                .contains("issuer: https://oidc.example")
+                .doesNotContain("issuer-from", "token-file", "serviceaccount/ca.crt");
+    }
+
+    @Test
+    void alertsReadOnlyTheMetricsOfTheRelease() throws IOException {
+        String rendered = render("replicas=3");
+        String rules = rendered.substring(rendered.indexOf("  groups:")).split("(?m)^---$", -1)[0];
+
+        assertThat(rendered).contains("targetLabel: job, replacement: shop-store");
+        assertThat(rules)
+                .contains("StoreNoLeader", "StoreSyncNoLeader")
+                .doesNotContainPattern("store_\\w++(?!\\{job=\"shop-store(-sync)?\",namespace=~\"prod\\|\")");
+        assertThat(Shell.run(
+                        "promtool",
+                        "check",
+                        "rules",
+                        Files.writeString(directory.resolve("rules.yml"), rules).toString()))
+                .contains("SUCCESS");
     }
 
     @Test

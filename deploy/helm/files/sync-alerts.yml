@@ -1,0 +1,1 @@
+../../prometheus/sync-alerts.yml
