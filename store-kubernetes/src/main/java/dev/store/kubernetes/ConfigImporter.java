@@ -13,10 +13,15 @@ import dev.store.api.v1.ConfigType;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Publishes the keys of a ConfigMap as the entries of a configuration group. */
 final class ConfigImporter {
@@ -24,33 +29,54 @@ final class ConfigImporter {
 
     private final SyncContext context;
 
-    ConfigImporter(SyncContext context) {
+    /** The ConfigMaps of the same namespace that publish to the group, with their keys but without values. */
+    private final List<ConfigMap> publishers;
+
+    ConfigImporter(SyncContext context, List<ConfigMap> publishers) {
         this.context = context;
+        this.publishers = publishers;
     }
 
     void mirror(ConfigMap map, String group, Problems problems) {
+        KeyFormats formats =
+                KeyFormats.parse(Labels.annotation(map, Labels.FORMATS)).orElse(null);
+        if (formats == null) {
+            problems.add("InvalidSetting", Labels.FORMATS + " must be " + KeyFormats.EXPECTED);
+            return;
+        }
         String owner = context.ownership().entryOwner(map);
+        Set<String> predecessors = new HashSet<>();
         Map<String, ConfigEntry> entries = new TreeMap<>();
         context.store()
                 .forEachEntry(group, false, entry -> entries.put(entry.getKey().getName(), entry));
         List<ConfigDraft> drafts = new ArrayList<>();
         map.getData().forEach((name, text) -> {
             ConfigEntry current = entries.remove(name);
+            ConfigType type = formats.of(name, current);
+            boolean foreign = current != null && !owner(current).equals(owner);
             if (!Names.isConfigName(name)) {
                 problems.add("KeySkipped", "the key " + name + " starts with '.' or has more than 128 characters");
-            } else if (current != null && !owns(owner, current)) {
+            } else if (current != null && foreign && !mayAdopt(map, current)) {
                 problems.add(
                         "NotOwned",
                         "the entry " + group + "/" + name
-                                + " has another owner; delete it in Store to mirror this key");
-            } else if (current == null || !hasContent(current, text)) {
+                                + " has another owner; delete it in Store, or its ConfigMap, to mirror this key");
+            } else if (current == null || foreign || current.getType() != type || !hasContent(current, text)) {
+                ConfigEntry base = Objects.requireNonNullElse(current, ConfigEntry.getDefaultInstance());
+                if (foreign
+                        && publishers.stream()
+                                .map(context.ownership()::entryOwner)
+                                .noneMatch(owner(base)::equals)) {
+                    predecessors.add(owner(base));
+                }
                 drafts.add(ConfigDraft.newBuilder()
                         .setKey(ConfigKey.newBuilder().setGroup(group).setName(name))
-                        .setType(type(name))
+                        .setType(type)
                         .setContent(ByteString.copyFromUtf8(text))
+                        .putAllLabels(base.getLabelsMap())
                         .putLabels(OWNER_LABEL, owner)
-                        .setKeepMetadata(true)
-                        .setExpectedVersion(current == null ? 0 : current.getVersion())
+                        .setDescription(base.getDescription())
+                        .setExpectedVersion(base.getVersion())
                         .build());
             }
         });
@@ -59,16 +85,41 @@ final class ConfigImporter {
         }
         publish(group, drafts, problems);
         for (ConfigEntry entry : entries.values()) {
-            if (Labels.prunes(map) && owns(owner, entry)) {
-                StoreCalls.await(context.writes()
-                        .toStore(
-                                "delete the entry " + group + "/"
-                                        + entry.getKey().getName(),
-                                () -> context.store()
-                                        .delete(entry)
-                                        .thenAccept(response -> report(response.getWarningsList(), problems))));
+            boolean droppedInRename =
+                    predecessors.contains(owner(entry)) && heir(entry).isEmpty();
+            if (Labels.prunes(map) && (owner(entry).equals(owner) || droppedInRename)) {
+                delete(entry, problems);
             }
         }
+    }
+
+    /** An entry passes to another ConfigMap of its namespace when its own is gone, or no longer publishes it. */
+    private boolean mayAdopt(ConfigMap map, ConfigEntry entry) {
+        Ownership ownership = context.ownership();
+        return ownership.isNeighbor(owner(entry), map)
+                && publishersOf(entry).map(ownership::entryOwner).noneMatch(owner(entry)::equals)
+                && heir(entry).equals(Optional.of(ownership.entryOwner(map)));
+    }
+
+    /** The newest ConfigMap that has the entry's key, as an owner. */
+    private Optional<String> heir(ConfigEntry entry) {
+        return publishersOf(entry)
+                .max(Comparator.comparing((ConfigMap map) -> map.getMetadata().getCreationTimestamp())
+                        .thenComparing(map -> map.getMetadata().getName()))
+                .map(context.ownership()::entryOwner);
+    }
+
+    private Stream<ConfigMap> publishersOf(ConfigEntry entry) {
+        return publishers.stream()
+                .filter(map -> map.getData().containsKey(entry.getKey().getName()));
+    }
+
+    private void delete(ConfigEntry entry, Problems problems) {
+        String action = "delete the entry " + entry.getKey().getGroup() + "/"
+                + entry.getKey().getName();
+        StoreCalls.await(context.writes().toStore(action, () -> context.store()
+                .delete(entry)
+                .thenAccept(response -> report(response.getWarningsList(), problems))));
     }
 
     /** One request is atomic. Several are validated first, so that an invalid key never leaves a partial change. */
@@ -90,24 +141,13 @@ final class ConfigImporter {
         warnings.forEach(warning -> problems.add("StoreWarning", "Store made the change with a warning", warning));
     }
 
-    private static boolean owns(String owner, ConfigEntry entry) {
-        return entry.getLabelsOrDefault(OWNER_LABEL, "").equals(owner);
+    private static String owner(ConfigEntry entry) {
+        return entry.getLabelsOrDefault(OWNER_LABEL, "");
     }
 
     private static boolean hasContent(ConfigEntry entry, String text) {
         return Arrays.equals(
                 entry.getChecksum().toByteArray(),
                 Hashing.sha256().hashString(text, UTF_8).asBytes());
-    }
-
-    private static ConfigType type(String name) {
-        return switch (name.substring(Math.max(0, name.lastIndexOf('.'))).toLowerCase(Locale.ROOT)) {
-            case ".json" -> ConfigType.CONFIG_TYPE_JSON;
-            case ".yaml", ".yml" -> ConfigType.CONFIG_TYPE_YAML;
-            case ".properties" -> ConfigType.CONFIG_TYPE_PROPERTIES;
-            case ".toml" -> ConfigType.CONFIG_TYPE_TOML;
-            case ".xml" -> ConfigType.CONFIG_TYPE_XML;
-            default -> ConfigType.CONFIG_TYPE_TEXT;
-        };
     }
 }

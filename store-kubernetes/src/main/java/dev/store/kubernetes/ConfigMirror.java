@@ -1,13 +1,16 @@
 package dev.store.kubernetes;
 
+import com.google.common.collect.Maps;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Mirrors labeled ConfigMaps and configuration groups. The key is the ConfigMap's namespace and name. Its label holds one
@@ -21,6 +24,7 @@ final class ConfigMirror implements Reconciler {
 
     private final SyncContext context;
     private final ObjectCache<ConfigMap> maps;
+    private final Function<String, List<ConfigMap>> publishers;
     private final Map<String, GroupWatch> watches = new HashMap<>();
     private Consumer<String> changed = key -> {};
     private boolean closed;
@@ -36,10 +40,24 @@ final class ConfigMirror implements Reconciler {
                         : api.inNamespace(namespace).withLabel(Labels.SYNC),
                 ConfigMirror::trim,
                 PAGE_OBJECTS);
+        publishers = maps.index("destination", ConfigMirror::destination);
+    }
+
+    private static String group(ConfigMap map) {
+        return map.getMetadata()
+                .getAnnotations()
+                .getOrDefault(Labels.GROUP, map.getMetadata().getName());
+    }
+
+    /** The namespace and group of a ConfigMap that publishes, or whose label is mistyped. */
+    private static String destination(ConfigMap map) {
+        return Labels.label(map, Labels.SYNC).equals(Labels.FROM_STORE)
+                ? ""
+                : map.getMetadata().getNamespace() + "/" + group(map);
     }
 
     private static void trim(ConfigMap map) {
-        map.setData(Map.of());
+        map.setData(Maps.toMap(map.getData().keySet(), key -> ""));
         map.setBinaryData(Map.of());
     }
 
@@ -47,6 +65,10 @@ final class ConfigMirror implements Reconciler {
     public void watch(Consumer<String> listener) {
         changed = listener;
         maps.onChange(Cache::metaNamespaceKeyFunc, listener);
+        // A change to one ConfigMap can release entries to another.
+        maps.onChange(ConfigMirror::destination, destination -> publishers.apply(destination).stream()
+                .map(Cache::metaNamespaceKeyFunc)
+                .forEach(listener));
         maps.start();
     }
 
@@ -75,9 +97,7 @@ final class ConfigMirror implements Reconciler {
             return;
         }
         problems.about(map);
-        String group = map.getMetadata()
-                .getAnnotations()
-                .getOrDefault(Labels.GROUP, map.getMetadata().getName());
+        String group = group(map);
         if (!Names.isConfigName(group) || !NamePatterns.anyMatch(context.options().configGroups, group)) {
             unwatch(key);
             problems.add(
@@ -89,7 +109,8 @@ final class ConfigMirror implements Reconciler {
         watchGroup(key, group);
         try {
             switch (Labels.label(map, Labels.SYNC)) {
-                case Labels.TO_STORE -> new ConfigImporter(context).mirror(map, group, problems);
+                case Labels.TO_STORE ->
+                    new ConfigImporter(context, publishers.apply(destination(map))).mirror(map, group, problems);
                 case Labels.FROM_STORE -> new ConfigExporter(context).mirror(group, map, problems);
                 default ->
                     problems.add("InvalidSetting", "the label " + Labels.SYNC + " must be to-store or from-store");

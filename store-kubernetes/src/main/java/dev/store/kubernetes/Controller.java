@@ -132,7 +132,7 @@ final class Controller implements AutoCloseable {
             Problems problems = new Problems();
             reconciler.reconcile(key, problems);
             reporter.report(name + " " + key, problems);
-            return problems.all().isEmpty();
+            return !problems.needsRetry();
         } catch (RuntimeException e) {
             if (!workers.isShutdown()) {
                 metrics.errors.incrementAndGet();

@@ -1,11 +1,13 @@
 package dev.store.kubernetes;
 
+import com.google.common.base.Throwables;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,7 @@ final class Election {
     private final Thread thread = Thread.currentThread();
     private volatile @Nullable LeaderTerm term;
     private volatile boolean stopped;
+    private volatile boolean reachedKubernetes;
 
     Election(SyncContext context, StoreClient store) {
         this.context = context;
@@ -58,6 +61,7 @@ final class Election {
     }
 
     private void campaign() throws InterruptedException, ExecutionException {
+        requireKubernetes();
         if (context.options().dryRun) {
             lead(() -> !stopped);
             return;
@@ -76,13 +80,33 @@ final class Election {
         }
     }
 
+    /** A replica that cannot reach Kubernetes does not campaign, because it would keep the lock from one that can. */
+    private void requireKubernetes() {
+        reachedKubernetes = false;
+        try (KubernetesConnection connection = KubernetesConnection.open(context.options())) {
+            context.withKubernetes(connection.client()).probeKubernetes();
+        } catch (KubernetesClientException e) {
+            throw new IllegalStateException("cannot reach Kubernetes: " + Throwables.getRootCause(e), e);
+        }
+        reachedKubernetes = true;
+    }
+
+    /** Each term has new connections to Kubernetes, because those of the last one may be dead without being closed. */
     private void lead(BooleanSupplier leading) throws InterruptedException {
-        try (LeaderTerm current = new LeaderTerm(context, leading)) {
-            context.metrics().termStarted();
-            term = current;
-            current.run();
-        } finally {
-            term = null;
+        SyncOptions options = context.options();
+        try (KubernetesConnection connection = KubernetesConnection.open(options)) {
+            SyncContext connected = context.withKubernetes(connection.client());
+            try (LeaderTerm current = new LeaderTerm(connected, leading);
+                    var kubernetesProbe = new ReachabilityProbe("Kubernetes", connected::probeKubernetes, options);
+                    var storeProbe = new ReachabilityProbe("Store", context.store()::probe, options)) {
+                context.metrics().termStarted();
+                term = current;
+                current.run(() -> connection.hasSilentWatch(options.resignAfter())
+                        ? Optional.of("cannot reach Kubernetes: a watch is silent")
+                        : kubernetesProbe.outage().or(storeProbe::outage));
+            } finally {
+                term = null;
+            }
         }
     }
 
@@ -91,8 +115,11 @@ final class Election {
         return term;
     }
 
-    /** A standby is ready if it reaches Store. The leader must also have listed both sides. */
+    /** A standby is ready if it reaches Store, and reached Kubernetes when it joined. The leader must list both sides. */
     Optional<String> whyNotReady() {
+        if (!reachedKubernetes) {
+            return Optional.of("cannot reach Kubernetes; see the log");
+        }
         try {
             StoreCalls.await(probe.locks().describe(context.ownership().syncName()));
         } catch (StoreException e) {

@@ -1,6 +1,5 @@
 package dev.store.kubernetes;
 
-import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
@@ -10,24 +9,20 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ResolveResponse;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Store instance in the terms of Kubernetes and Istio.
  *
  * @param address a canonical IP address, or a host name in lower case
- * @param ports the ports, sorted by their Kubernetes names
+ * @param ports the ports with their Kubernetes names, in the order of the registration
  * @param serving whether Store's own clients treat the instance as healthy
  */
 record ExportedInstance(Instance instance, String address, List<Port> ports, boolean serving) {
-    private static final int MAX_PORTS = 100;
 
     /**
      * Selects the instances to export. The API server rejects a whole slice for one bad address, so those are left out.
@@ -60,32 +55,15 @@ record ExportedInstance(Instance instance, String address, List<Port> ports, boo
         return selected;
     }
 
-    /**
-     * The ports that callers connect to: one for each port name. A port keeps its published number when instances with
-     * other numbers come and go.
-     */
-    static List<Port> servicePorts(
-            List<ExportedInstance> instances,
-            Map<String, Integer> published,
-            Function<Port, String> uniqueKey,
-            Problems problems) {
-        Map<String, Port> byName = new TreeMap<>(Comparator.comparing((String name) -> !published.containsKey(name))
-                .thenComparing(Comparator.naturalOrder()));
-        instances.forEach(instance -> instance.ports().forEach(port -> byName.putIfAbsent(port.getName(), port)));
-        Map<String, Port> unique = new HashMap<>();
-        for (Port first : byName.values()) {
-            Port port = first.toBuilder()
-                    .setNumber(published.getOrDefault(first.getName(), first.getNumber()))
-                    .build();
-            if (unique.size() == MAX_PORTS) {
-                problems.add("TooManyPorts", "only " + MAX_PORTS + " ports are synced");
-            } else if (unique.putIfAbsent(uniqueKey.apply(port), port) != null) {
-                problems.add("PortSkipped", "the port " + port.getName() + " has the same number as another port");
-            }
-        }
-        return unique.values().stream()
-                .sorted(Comparator.comparing(Port::getName))
-                .toList();
+    Port firstPort() {
+        return ports.get(0);
+    }
+
+    /** A caller that names no version reaches only the service's default version, if there is one. */
+    ExportedInstance servingOnly(String version) {
+        return version.isEmpty() || version.equals(instance.getVersion())
+                ? this
+                : new ExportedInstance(instance, address, ports, false);
     }
 
     boolean ready() {
@@ -105,15 +83,14 @@ record ExportedInstance(Instance instance, String address, List<Port> ports, boo
             return special ? null : InetAddresses.toAddrString(ip);
         }
         String host = address.toLowerCase(Locale.ROOT);
-        boolean valid = Splitter.on('.').splitToList(host).stream().allMatch(Names::isDnsLabel)
-                && !host.matches("localhost|[0-9.]+");
+        boolean valid = Names.isHostName(host) && !host.matches("localhost|[0-9.]+");
         return allowHostNames && valid ? host : null;
     }
 
     private static List<Port> renamedPorts(Instance instance, Problems problems) {
-        Map<String, Port> byName = new TreeMap<>();
+        Map<String, Port> byName = new LinkedHashMap<>();
         for (Port port : instance.getPortsList()) {
-            String name = port.getName().isEmpty() ? "default" : Names.dnsLabel(port.getName());
+            String name = port.getName().isEmpty() ? ExportedPorts.DEFAULT : Names.dnsLabel(port.getName());
             if (byName.putIfAbsent(name, port.toBuilder().setName(name).build()) != null) {
                 problems.add("PortSkipped", "the port " + port.getName() + " and another port both map to " + name);
             }

@@ -2,15 +2,18 @@ package dev.store.kubernetes;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Maps;
+import com.google.common.net.InetAddresses;
 import dev.store.api.Limits;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ReportedCheck;
-import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
+import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
@@ -21,8 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +43,27 @@ final class InstanceMapping {
     }
 
     private final Service service;
-    private final String cluster;
+    private final ImportSettings settings;
+    private final RelatedObjects related;
+    private final Instance template;
     private final Problems problems;
     private final Map<String, Imported> byId = new TreeMap<>();
 
-    private InstanceMapping(Service service, String cluster, Problems problems) {
+    private InstanceMapping(Service service, RelatedObjects related, String cluster, Problems problems) {
         this.service = service;
-        this.cluster = cluster;
+        this.settings = new ImportSettings(service);
+        this.related = related;
+        this.template = Instance.newBuilder()
+                .setService(storeName(service))
+                .setNode(cluster)
+                .setVersion(Labels.label(service, Labels.VERSION))
+                .setWeight(settings.weight())
+                .addAllTags(settings.tags())
+                .putAllMetadata(settings.metadata())
+                .putMetadata(Ownership.CLUSTER_METADATA, cluster)
+                .putMetadata(Ownership.NAMESPACE_METADATA, service.getMetadata().getNamespace())
+                .addChecks(Check.newBuilder().setName(CHECK).setReported(ReportedCheck.getDefaultInstance()))
+                .build();
         this.problems = problems;
     }
 
@@ -66,30 +83,25 @@ final class InstanceMapping {
         return Cache.metaNamespaceKeyFunc(service) + "/";
     }
 
-    /** Describes a mistake in the Service's label or annotations. */
-    static Optional<String> mistake(Service service) {
-        String name = Labels.annotation(service, Labels.SERVICE);
-        if (!Labels.label(service, Labels.SYNC).equals(Labels.TO_STORE)) {
-            return Optional.of("the label " + Labels.SYNC + " of a Service must be " + Labels.TO_STORE);
-        }
-        if (!name.isEmpty() && !Names.isStoreName(name)) {
-            return Optional.of(Labels.SERVICE + " must be 1 to 128 characters of A-Z a-z 0-9 . _ - : @");
-        }
-        if (!Set.of("", "pod", "load-balancer").contains(Labels.annotation(service, Labels.ADDRESS))) {
-            return Optional.of(Labels.ADDRESS + " must be pod or load-balancer");
-        }
-        return Optional.empty();
-    }
-
     /** Returns the instances by id. */
-    static Map<String, Imported> map(Service service, List<EndpointSlice> slices, String cluster, Problems problems) {
-        InstanceMapping mapping = new InstanceMapping(service, cluster, problems);
-        slices.stream()
-                .filter(slice -> !Ownership.isExported(slice))
-                .sorted(Comparator.comparing(slice -> slice.getMetadata().getName()))
-                .forEach(mapping::addSlice);
-        if (Labels.annotation(service, Labels.ADDRESS).equals("load-balancer")) {
-            mapping.replaceWithLoadBalancer();
+    static Map<String, Imported> map(
+            Service service, List<EndpointSlice> slices, RelatedObjects related, String cluster, Problems problems) {
+        InstanceMapping mapping = new InstanceMapping(service, related, cluster, problems);
+        if ("ExternalName".equals(service.getSpec().getType())) {
+            String host = service.getSpec().getExternalName().replaceFirst("\\.$", "");
+            mapping.add(mapping.instance(null, host, mapping.servicePorts(ServicePort::getPort)), true);
+        } else {
+            mapping.selectSlices(slices).forEach(mapping::addSlice);
+        }
+        switch (mapping.settings.address()) {
+            case ImportSettings.LOAD_BALANCER ->
+                mapping.replacePods(mapping.loadBalancers(), "the load balancer has no address yet");
+            case ImportSettings.INGRESS ->
+                mapping.replacePods(
+                        Maps.transformValues(
+                                IngressHosts.of(service.getMetadata().getName(), related.ingresses()), List::of),
+                        "no Ingress with a host or an address routes the path / to this Service");
+            default -> {}
         }
         return mapping.byId;
     }
@@ -100,13 +112,27 @@ final class InstanceMapping {
         slice.setEndpoints(requireNonNullElse(slice.getEndpoints(), List.of()));
         for (Endpoint endpoint : slice.getEndpoints()) {
             endpoint.setHints(null);
-            endpoint.setNodeName(null);
+
             if (endpoint.getTargetRef() != null) {
                 endpoint.getTargetRef().setUid(null);
                 endpoint.getTargetRef().setKind(null);
                 endpoint.getTargetRef().setNamespace(null);
             }
         }
+    }
+
+    /** A dual-stack Service lists each pod twice. Hand-written slices of two families may list different machines. */
+    private List<EndpointSlice> selectSlices(List<EndpointSlice> slices) {
+        List<EndpointSlice> own = slices.stream()
+                .filter(slice -> !Ownership.isExported(slice))
+                .sorted(Comparator.comparing(slice -> slice.getMetadata().getName()))
+                .toList();
+        ServiceSpec spec = service.getSpec();
+        boolean dualStack = spec.getIpFamilies().size() > 1 && !"None".equals(spec.getClusterIP());
+        boolean oneFamily = dualStack
+                || !spec.getSelector().isEmpty()
+                || !Labels.annotation(service, Labels.IP_FAMILY).isEmpty();
+        return oneFamily ? settings.ofOneFamily(own, EndpointSlice::getAddressType) : own;
     }
 
     private void addSlice(EndpointSlice slice) {
@@ -118,45 +144,97 @@ final class InstanceMapping {
             // `ready` is only a fallback: publishNotReadyAddresses makes it true, and termination makes it false.
             boolean serving =
                     requireNonNullElse(conditions.getServing(), requireNonNullElse(conditions.getReady(), true));
-            String pod = endpoint.getTargetRef() == null
-                    ? null
-                    : endpoint.getTargetRef().getName();
             String zone = requireNonNullElse(endpoint.getZone(), "");
-            add(
-                    instance(pod, endpoint.getAddresses().get(0), ports)
-                            .setZone(zone.isEmpty() || Names.isStoreName(zone) ? zone : Names.labelValue(zone))
+            Optional<Instance.Builder> found =
+                    switch (settings.address()) {
+                        case ImportSettings.NODE_PORT -> node(endpoint, List.of("ExternalIP", "InternalIP"));
+                        case ImportSettings.NODE_PORT_INTERNAL -> node(endpoint, List.of("InternalIP"));
+                        case ImportSettings.LOAD_BALANCER, ImportSettings.INGRESS -> pod(endpoint, ports, "");
+                        default -> pod(endpoint, ports, settings.versionLabel());
+                    };
+            found.ifPresent(instance -> add(
+                    instance.setZone(zone.isEmpty() || Names.isStoreName(zone) ? zone : Names.labelValue(zone))
                             .setDraining(requireNonNullElse(conditions.getTerminating(), false)),
-                    serving);
+                    serving));
         }
     }
 
-    private void replaceWithLoadBalancer() {
+    /** A pod whose labels have not arrived yet is left out, so that a canary never appears with the Service's version. */
+    private Optional<Instance.Builder> pod(Endpoint endpoint, List<Port> ports, String versionLabel) {
+        String name =
+                endpoint.getTargetRef() == null ? null : endpoint.getTargetRef().getName();
+        Instance.Builder instance = instance(name, endpoint.getAddresses().get(0), ports);
+        if (name == null || versionLabel.isEmpty()) {
+            return Optional.of(instance);
+        }
+        return related.pods()
+                .apply(name)
+                .map(pod -> instance.setVersion(
+                        pod.getMetadata().getLabels().getOrDefault(versionLabel, instance.getVersion())))
+                .or(() -> service.getSpec().getSelector().isEmpty() ? Optional.of(instance) : Optional.empty());
+    }
+
+    /** Only nodes that run a pod become instances, which is also right for {@code externalTrafficPolicy: Local}. */
+    private Optional<Instance.Builder> node(Endpoint endpoint, List<String> addressTypes) {
+        String name = requireNonNullElse(endpoint.getNodeName(), "");
+        List<NodeAddress> all = related.nodes()
+                .apply(name)
+                .map(node -> node.getStatus().getAddresses())
+                .orElse(List.of());
+        List<String> addresses = addressTypes.stream()
+                .flatMap(type -> all.stream().filter(address -> type.equals(address.getType())))
+                .map(NodeAddress::getAddress)
+                .toList();
+        if (addresses.isEmpty()) {
+            problems.add(
+                    "NoAddress",
+                    "the endpoint " + endpoint.getAddresses().get(0) + " has no node with an "
+                            + String.join(" or ", addressTypes));
+        }
+        return settings.ofOneFamily(addresses, InstanceMapping::family).stream()
+                .findFirst()
+                .map(address -> instance(name, address, servicePorts(ServicePort::getNodePort)));
+    }
+
+    private Map<String, List<Port>> loadBalancers() {
+        List<String> addresses = Stream.ofNullable(service.getStatus())
+                .flatMap(status -> Stream.ofNullable(status.getLoadBalancer()))
+                .flatMap(balancer -> balancer.getIngress().stream())
+                .flatMap(point -> Stream.ofNullable(point.getIp() != null ? point.getIp() : point.getHostname()))
+                .toList();
+        return Maps.toMap(
+                settings.ofOneFamily(addresses, InstanceMapping::family),
+                address -> servicePorts(ServicePort::getPort));
+    }
+
+    private static String family(String address) {
+        if (!InetAddresses.isInetAddress(address)) {
+            return "FQDN";
+        }
+        return address.contains(":") ? "IPv6" : "IPv4";
+    }
+
+    /** Replaces the pods with the proxies in front of them, which are healthy while any pod is. */
+    private void replacePods(Map<String, List<Port>> proxies, String whyNone) {
         boolean serving = byId.values().stream().anyMatch(pod -> pod.status() == HealthStatus.HEALTH_STATUS_PASSING);
         byId.clear();
-        if (service.getStatus() == null || service.getStatus().getLoadBalancer() == null) {
-            return;
-        }
-        List<Port> ports = ordered(service.getSpec().getPorts().stream()
-                .map(port -> port(port.getName(), port.getPort(), port.getProtocol(), port.getAppProtocol())));
-        for (LoadBalancerIngress ingress : service.getStatus().getLoadBalancer().getIngress()) {
-            String address = ingress.getIp() != null ? ingress.getIp() : ingress.getHostname();
-            if (address != null) {
-                add(instance(null, address, ports), serving);
-            }
+        proxies.forEach((address, ports) -> add(instance(null, address, ports), serving));
+        if (proxies.isEmpty()) {
+            problems.add("NoAddress", whyNone);
         }
     }
 
-    private Instance.Builder instance(@Nullable String pod, String address, List<Port> ports) {
-        return Instance.newBuilder()
-                .setService(storeName(service))
-                .setNode(cluster)
-                .setId(idPrefix(service) + (pod == null ? "" : pod + "/") + address)
+    private List<Port> servicePorts(Function<ServicePort, Integer> number) {
+        return ordered(service.getSpec().getPorts().stream()
+                .filter(port -> number.apply(port) != null)
+                .map(port -> port(port.getName(), number.apply(port), port.getProtocol(), port.getAppProtocol())));
+    }
+
+    private Instance.Builder instance(@Nullable String name, String address, List<Port> ports) {
+        return template.toBuilder()
+                .setId(idPrefix(service) + (name == null ? "" : name + "/") + address)
                 .setAddress(address)
-                .addAllPorts(ports)
-                .setVersion(Labels.label(service, Labels.VERSION))
-                .putMetadata(Ownership.CLUSTER_METADATA, cluster)
-                .putMetadata("kubernetes-namespace", service.getMetadata().getNamespace())
-                .addChecks(Check.newBuilder().setName(CHECK).setReported(ReportedCheck.getDefaultInstance()));
+                .addAllPorts(ports);
     }
 
     private void add(Instance.Builder instance, boolean serving) {
@@ -177,7 +255,7 @@ final class InstanceMapping {
         Map<String, Port> byName = new TreeMap<>();
         ports.forEach(port -> byName.putIfAbsent(port.getName(), port));
         List<Port> ordered = new ArrayList<>();
-        for (ServicePort declared : service.getSpec().getPorts()) {
+        for (ServicePort declared : settings.ports()) {
             Optional.ofNullable(byName.remove(requireNonNullElse(declared.getName(), "")))
                     .ifPresent(ordered::add);
         }
@@ -192,9 +270,10 @@ final class InstanceMapping {
     private static Port port(
             @Nullable String name, int number, @Nullable String transport, @Nullable String application) {
         String protocol = requireNonNullElse(transport, "TCP").toLowerCase(Locale.ROOT);
-        if (protocol.equals("tcp") && application != null) {
-            String unprefixed =
-                    application.substring(application.indexOf('/') + 1).toLowerCase(Locale.ROOT);
+        if (protocol.equals("tcp")) {
+            String unprefixed = application == null
+                    ? Protocols.ofName(requireNonNullElse(name, ""))
+                    : application.substring(application.indexOf('/') + 1).toLowerCase(Locale.ROOT);
             protocol = PROTOCOL.matcher(unprefixed).matches() ? unprefixed : protocol;
         }
         return Port.newBuilder()

@@ -1,21 +1,49 @@
 package dev.store.kubernetes;
 
 import com.google.common.base.Throwables;
+import io.fabric8.kubernetes.api.model.AuthInfo;
+import io.fabric8.kubernetes.api.model.NamedAuthInfo;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import java.io.File;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the Kubernetes client from a kubeconfig file or the pod's service account. */
-final class KubernetesConnection {
+/** A Kubernetes client with connections of its own, configured by a kubeconfig file or the pod's service account. */
+final class KubernetesConnection implements AutoCloseable {
     private static final int WATCH_RECONNECT_MILLIS = 200;
 
-    private KubernetesConnection() {}
+    private final Map<WebSocket, Long> heardAtNanos = new ConcurrentHashMap<>();
+    private final KubernetesClient client;
 
-    static KubernetesClient open(@Nullable Path kubeconfig) {
+    private KubernetesConnection(Config config) {
+        JdkHttpClientFactory factory = new JdkHttpClientFactory() {
+            @Override
+            protected HttpClient.Builder createNewHttpClientBuilder() {
+                return ObservedHttpClient.builder(heardAtNanos);
+            }
+        };
+        client = new KubernetesClientBuilder()
+                .withConfig(config)
+                .withHttpClientFactory(factory)
+                .build();
+    }
+
+    static KubernetesConnection open(SyncOptions options) {
+        Path kubeconfig = options.kubeconfig;
         if (kubeconfig != null && !(Files.isRegularFile(kubeconfig) && Files.isReadable(kubeconfig))) {
             throw new IllegalArgumentException("--kubeconfig: " + kubeconfig + " (expected: a readable file)");
         }
@@ -29,8 +57,13 @@ final class KubernetesConnection {
         // Further retries go through the work queue, where they do not occupy a worker.
         config.setRequestRetryBackoffLimit(1);
         config.setUserAgent(Ownership.MANAGER);
+        config.setWebsocketPingInterval(options.probeInterval().toMillis());
+        tokenFile(config).ifPresent(file -> {
+            config.setAutoOAuthToken(readToken(file));
+            config.setOauthTokenProvider(() -> readToken(file));
+        });
         try {
-            return new KubernetesClientBuilder().withConfig(config).build();
+            return new KubernetesConnection(config);
         } catch (KubernetesClientException e) {
             throw new IllegalArgumentException(
                     "cannot load the Kubernetes credentials: " + Throwables.getRootCause(e), e);
@@ -45,5 +78,47 @@ final class KubernetesConnection {
             throw new IllegalArgumentException(
                     "the kubeconfig file is invalid; check it with `kubectl config view`", e);
         }
+    }
+
+    /** fabric8 ignores a user's {@code tokenFile}. As in kubectl, the path is relative to the kubeconfig file. */
+    private static Optional<Path> tokenFile(Config config) {
+        File source = config.getCurrentContext() == null ? null : config.getFileWithAuthInfo();
+        if (source == null) {
+            return Optional.empty();
+        }
+        String user = config.getCurrentContext().getContext().getUser();
+        return KubeConfigUtils.parseConfig(source).getUsers().stream()
+                .filter(named -> Objects.equals(named.getName(), user))
+                .findFirst()
+                .map(NamedAuthInfo::getUser)
+                .map(AuthInfo::getTokenFile)
+                .filter(name -> !name.isEmpty())
+                .map(source.toPath()::resolveSibling);
+    }
+
+    private static String readToken(Path file) {
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "tokenFile of the kubeconfig: " + file + " (expected: a readable file)", e);
+        }
+    }
+
+    KubernetesClient client() {
+        return client;
+    }
+
+    /** Whether an open watch has received neither an event nor a pong for this long. */
+    boolean hasSilentWatch(Duration limit) {
+        heardAtNanos.keySet().removeIf(WebSocket::isInputClosed);
+        long now = System.nanoTime();
+        return heardAtNanos.values().stream().anyMatch(heard -> now - heard > limit.toNanos());
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        heardAtNanos.keySet().forEach(WebSocket::abort);
     }
 }

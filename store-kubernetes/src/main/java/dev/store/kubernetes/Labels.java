@@ -15,6 +15,13 @@ final class Labels {
     // Annotations that users set.
     static final String SERVICE = PREFIX + "service";
     static final String ADDRESS = PREFIX + "address";
+    static final String IP_FAMILY = PREFIX + "ip-family";
+    static final String PORT = PREFIX + "port";
+    static final String TAGS = PREFIX + "tags";
+    static final String META_PREFIX = PREFIX + "meta-";
+    static final String WEIGHT = PREFIX + "weight";
+    static final String VERSION_LABEL = PREFIX + "version-label";
+    static final String FORMATS = PREFIX + "formats";
     static final String GROUP = PREFIX + "group";
     static final String PRUNE = PREFIX + "prune";
 
@@ -22,6 +29,7 @@ final class Labels {
     static final String OWNER = PREFIX + "owner";
     static final String SOURCE = PREFIX + "source";
     static final String KEYS = PREFIX + "keys";
+    static final String REFRESHED = PREFIX + "refreshed";
 
     // Standard labels.
     static final String MANAGED_BY = "app.kubernetes.io/managed-by";

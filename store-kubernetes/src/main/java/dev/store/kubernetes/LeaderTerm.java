@@ -1,13 +1,10 @@
 package dev.store.kubernetes;
 
-import com.google.common.base.Throwables;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,28 +18,17 @@ final class LeaderTerm implements AutoCloseable {
 
     private final SyncContext context;
     private final BooleanSupplier leading;
-    private final ObjectCache<Service> services;
-    private final ObjectCache<EndpointSlice> slices;
+    private final ServiceCaches caches;
     private final ServiceChanges changes;
     private final List<Controller> controllers = new ArrayList<>();
 
     LeaderTerm(SyncContext context, BooleanSupplier leading) {
         this.context = context;
         this.leading = leading;
-        String namespace = context.options().kubeNamespace;
-        var serviceApi = context.kubernetes().services();
-        var sliceApi = context.kubernetes().discovery().v1().endpointSlices();
-        services = new ObjectCache<>(
-                "Services",
-                namespace == null ? serviceApi.inAnyNamespace() : serviceApi.inNamespace(namespace),
-                service -> service.getSpec().setSelector(Map.of()));
-        slices = new ObjectCache<>(
-                "EndpointSlices",
-                namespace == null ? sliceApi.inAnyNamespace() : sliceApi.inNamespace(namespace),
-                InstanceMapping::trim);
+        caches = new ServiceCaches(context);
         changes = new ServiceChanges(context);
-        add("import", new ServiceImporter(context, services, slices, changes));
-        add("export", new ServiceExporter(context, services, slices, changes));
+        add("import", new ServiceImporter(context, caches, changes));
+        add("export", new ServiceExporter(context, caches.services(), caches.slices(), changes));
         if (!context.options().toIstio.isEmpty()) {
             add("istio", new ServiceEntryExporter(context, changes));
         }
@@ -55,16 +41,24 @@ final class LeaderTerm implements AutoCloseable {
         controllers.add(new Controller(name, reconciler, context, leading));
     }
 
-    /** Syncs until leadership ends. A round compares every object, which repairs late writes of a former leader. */
-    void run() throws InterruptedException {
+    /**
+     * Syncs until leadership ends or one side is unreachable. A round compares every object, which repairs late writes of
+     * a former leader.
+     */
+    void run(Supplier<Optional<String>> outage) throws InterruptedException {
         controllers.forEach(Controller::start);
-        services.start();
-        slices.start();
+        caches.start();
         changes.start();
         long intervalNanos = context.options().resync().toNanos();
         long roundStarted = System.nanoTime();
         boolean counted = false;
         while (leading.getAsBoolean()) {
+            Optional<String> reason = outage.get().or(caches::outage);
+            if (reason.isPresent()) {
+                LOG.warn("resigning: {}", reason.get());
+                context.metrics().resignations.incrementAndGet();
+                return;
+            }
             if (System.nanoTime() - roundStarted >= intervalNanos) {
                 roundStarted = System.nanoTime();
                 counted = false;
@@ -74,19 +68,9 @@ final class LeaderTerm implements AutoCloseable {
             Thread.sleep(POLL_MILLIS);
             if (!counted && controllers.stream().allMatch(Controller::roundFinished)) {
                 counted = true;
-                countRound();
+                context.metrics().roundFinished();
+                LOG.info("compared both sides; objects with problems: {}", problems());
             }
-        }
-    }
-
-    /** A watch can stay open to an unresponsive host, so a round counts only if the API server responds. */
-    private void countRound() {
-        try {
-            context.kubernetes().getKubernetesVersion();
-            context.metrics().roundFinished();
-            LOG.info("compared both sides; objects with problems: {}", problems());
-        } catch (KubernetesClientException e) {
-            LOG.warn("cannot reach Kubernetes: {}", String.valueOf(Throwables.getRootCause(e)));
         }
     }
 
@@ -106,7 +90,6 @@ final class LeaderTerm implements AutoCloseable {
     public void close() {
         controllers.forEach(Controller::close);
         changes.close();
-        services.close();
-        slices.close();
+        caches.close();
     }
 }

@@ -2,6 +2,7 @@ package dev.store.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -19,6 +20,16 @@ final class Names {
 
     static boolean isDnsLabel(String name) {
         return DNS_LABEL.matcher(name).matches();
+    }
+
+    static boolean isHostName(String name) {
+        return Splitter.on('.').splitToList(name).stream().allMatch(Names::isDnsLabel);
+    }
+
+    static boolean isLabelName(String name) {
+        int slash = name.indexOf('/');
+        return LABEL_VALUE.matcher(name.substring(slash + 1)).matches()
+                && (slash < 0 || isHostName(name.substring(0, slash)));
     }
 
     static boolean isStoreName(String name) {

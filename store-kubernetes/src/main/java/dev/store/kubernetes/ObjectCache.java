@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +27,8 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
     private static final long PAGE_OBJECTS = 50;
 
     private final SharedIndexInformer<T> informer;
+    private volatile long progressAtNanos = System.nanoTime();
+    private volatile boolean failed;
 
     ObjectCache(String kind, Informable<T> source, Consumer<T> trim) {
         this(kind, source, trim, PAGE_OBJECTS);
@@ -40,12 +43,14 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
                 object.getMetadata().setManagedFields(List.of());
                 object.getMetadata().getAnnotations().keySet().removeIf(name -> !name.startsWith(Labels.PREFIX));
                 trim.accept(object);
+                progressAtNanos = System.nanoTime();
                 return super.put(key, object);
             }
         });
         informer.addEventHandler(new ListLogger<>(kind));
         informer.exceptionHandler((started, failure) -> {
             LOG.warn("cannot watch {}; listing again: {}", kind, String.valueOf(Throwables.getRootCause(failure)));
+            failed = true;
             return true;
         });
     }
@@ -100,6 +105,32 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
         });
     }
 
+    /** Reports each change to the given part of an object, such as a pod's labels. */
+    void onChangeOf(Function<T, ?> part, Runnable changed) {
+        informer.addEventHandler(new ResourceEventHandler<T>() {
+            @Override
+            public void onAdd(T object) {
+                changed.run();
+            }
+
+            @Override
+            public void onUpdate(T before, T after) {
+                if (!Objects.equals(part.apply(before), part.apply(after))) {
+                    changed.run();
+                }
+            }
+
+            @Override
+            public void onDelete(T object, boolean finalStateUnknown) {
+                changed.run();
+            }
+        });
+    }
+
+    List<T> all() {
+        return informer.getStore().list();
+    }
+
     Set<String> keys(Function<T, String> keyOf) {
         return informer.getStore().list().stream()
                 .map(keyOf)
@@ -118,8 +149,26 @@ final class ObjectCache<T extends HasMetadata> implements AutoCloseable {
         return informer.hasSynced() && informer.isWatching();
     }
 
+    /** Whether a list or a watch has ever failed. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** The time since the cache was last seen watching, or received an object of a list. Call it regularly. */
+    long stalledNanos() {
+        if (listed()) {
+            progressAtNanos = System.nanoTime();
+        }
+        return System.nanoTime() - progressAtNanos;
+    }
+
     void start() {
-        informer.start();
+        start(() -> {});
+    }
+
+    void start(Runnable whenListed) {
+        progressAtNanos = System.nanoTime();
+        informer.start().thenRun(whenListed);
     }
 
     @Override

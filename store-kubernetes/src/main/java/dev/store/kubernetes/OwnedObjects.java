@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +30,19 @@ record OwnedObjects<T extends HasMetadata>(
         return object != null && context.ownership().source(object).equals(service) ? object : null;
     }
 
-    /** Creates or updates an object, and returns it; null if its name is taken. */
+    /**
+     * Creates or updates an object, and returns it; null if its name is taken.
+     *
+     * @param build derives the desired object from the existing one, so that a user's latest edit is kept
+     */
     @Nullable
-    T put(T desired, Problems problems) {
-        T cached = cache.get(Cache.metaNamespaceKeyFunc(desired));
-        if (cached != null && matches(cached, desired)) {
+    T put(String name, Function<Optional<T>, T> build, Problems problems) {
+        T cached = cache.get(context.ownership().targetNamespace() + "/" + name);
+        if (cached != null && Ownership.isExported(cached) && matches(cached, build.apply(Optional.of(cached)))) {
             return cached;
         }
-        T current = api.withName(desired.getMetadata().getName()).get();
+        T current = api.withName(name).get();
+        T desired = build.apply(Optional.ofNullable(current).filter(Ownership::isExported));
         if (current == null) {
             return context.writes().toKubernetes("create", desired, object -> api.resource(object)
                     .create());
@@ -47,7 +53,7 @@ record OwnedObjects<T extends HasMetadata>(
                     "NameConflict",
                     "the Store service " + context.ownership().source(desired) + " is not exported, because "
                             + current.getKind() + " " + Cache.metaNamespaceKeyFunc(current)
-                            + " has another owner; rename one of them");
+                            + " has another owner; rename one of them, or stop exporting it");
             return null;
         }
         if (matches(current, desired)) {
@@ -57,6 +63,18 @@ record OwnedObjects<T extends HasMetadata>(
         current.getMetadata().getLabels().putAll(desired.getMetadata().getLabels());
         return context.writes()
                 .toKubernetes("update", current, object -> api.resource(object).update());
+    }
+
+    /** Writes an object again, so that its watchers receive it again. */
+    void refresh(T desired) {
+        T current = api.withName(desired.getMetadata().getName()).get();
+        if (current != null && hasSameSource(current, desired)) {
+            current.getMetadata()
+                    .getAnnotations()
+                    .put(Labels.REFRESHED, current.getMetadata().getResourceVersion());
+            context.writes().toKubernetes("update", current, object -> api.resource(object)
+                    .update());
+        }
     }
 
     void delete(T owned) {

@@ -3,8 +3,10 @@ package dev.store.kubernetes;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 
 /**
@@ -18,6 +20,7 @@ import io.fabric8.kubernetes.client.informers.cache.Cache;
 record Ownership(String cluster, String storeNamespace, String targetNamespace) {
     static final String MANAGER = "store-sync";
     static final String CLUSTER_METADATA = "kubernetes-cluster";
+    static final String NAMESPACE_METADATA = "kubernetes-namespace";
 
     /** The name of the election's lock, and the registration id of imported instances. */
     String syncName() {
@@ -35,7 +38,20 @@ record Ownership(String cluster, String storeNamespace, String targetNamespace) 
 
     /** Whether any sync has exported the object. Such an object is never imported, which prevents loops. */
     static boolean isExported(HasMetadata object) {
-        return Labels.label(object, Labels.MANAGED_BY).equals(MANAGER);
+        return Labels.label(object, Labels.MANAGED_BY).equals(MANAGER) && !isTakenOver(object);
+    }
+
+    /** {@code kubectl apply} keeps the sync's marks, so another owner shows only in fields that the sync never writes. */
+    private static boolean isTakenOver(HasMetadata object) {
+        if (object instanceof Service service) {
+            return !service.getSpec().getSelector().isEmpty()
+                    || "ExternalName".equals(service.getSpec().getType());
+        }
+        if (object instanceof GenericKubernetesResource entry) {
+            return entry.get("spec", "workloadSelector") != null;
+        }
+        // Kubernetes copies the labels of a Service to its pods' slices, but not the annotations.
+        return Labels.annotation(object, Labels.OWNER).isEmpty();
     }
 
     /** The Store service from which this sync exported the object; empty if the object has another owner. */
@@ -59,5 +75,10 @@ record Ownership(String cluster, String storeNamespace, String targetNamespace) 
     /** The value of the label that marks the configuration entries of a ConfigMap. */
     String entryOwner(ConfigMap map) {
         return Names.shorten(cluster + "/" + Cache.metaNamespaceKeyFunc(map), Limits.CONFIG_LABEL_VALUE_CHARACTERS);
+    }
+
+    /** Whether the owner of an entry is, or was, a ConfigMap in the same cluster and namespace as this one. */
+    boolean isNeighbor(String entryOwner, ConfigMap map) {
+        return entryOwner.startsWith(cluster + "/" + map.getMetadata().getNamespace() + "/");
     }
 }

@@ -21,6 +21,7 @@ final class Problems {
 
     private final Map<Problem, Optional<HasMetadata>> found = new LinkedHashMap<>();
     private Optional<HasMetadata> subject = Optional.empty();
+    private boolean incomplete;
 
     /** Sets the object that gets the Events for the following problems. */
     void about(@Nullable HasMetadata object) {
@@ -32,6 +33,21 @@ final class Problems {
     }
 
     void add(String reason, String message, String detail) {
+        retry();
+        warn(reason, message, detail);
+    }
+
+    /** Asks for another attempt, without an Event. */
+    void retry() {
+        incomplete = true;
+    }
+
+    boolean needsRetry() {
+        return incomplete;
+    }
+
+    /** Reports a risk in an object that is synced completely. */
+    void warn(String reason, String message, String detail) {
         if (found.size() < MAX_PROBLEMS) {
             found.put(
                     new Problem(subject.map(Cache::metaNamespaceKeyFunc).orElse(""), reason, message, detail), subject);

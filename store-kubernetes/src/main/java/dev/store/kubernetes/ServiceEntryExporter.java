@@ -86,22 +86,39 @@ final class ServiceEntryExporter implements Reconciler {
         if (instances.isEmpty() && current == null) {
             return;
         }
-        List<Map<String, Object>> ports = current == null ? null : current.get(SPEC, "ports");
+        GenericKubernetesResource entry = entries.put(
+                Names.dnsLabel(name),
+                existing -> entry(
+                        name,
+                        instances,
+                        existing.map(ServiceEntryExporter::spec).orElse(Map.of()),
+                        problems),
+                problems);
+        if (entry != null && ServiceEntryMapping.capturesOtherTraffic(spec(entry))) {
+            problems.about(entry);
+            problems.warn(
+                    "CapturesPort",
+                    "without Istio's DNS capture, this entry receives all unmatched connections to its TCP ports; set spec.addresses, or register the ports with a protocol",
+                    "");
+        }
+    }
+
+    private static Map<String, Object> spec(GenericKubernetesResource entry) {
+        Map<String, Object> spec = entry.get(SPEC);
+        return requireNonNullElse(spec, Map.of());
+    }
+
+    private GenericKubernetesResource entry(
+            String name, List<ExportedInstance> instances, Map<String, Object> current, Problems problems) {
         String label = Names.dnsLabel(name);
-        String host = label + "." + Names.dnsLabel(ownership.storeNamespace()) + ".store";
+        String hostPrefix = label + "." + Names.dnsLabel(ownership.storeNamespace()) + ".";
         GenericKubernetesResource entry = new GenericKubernetesResource();
         entry.setApiVersion(TYPE.getGroup() + "/" + TYPE.getVersion());
         entry.setKind(TYPE.getKind());
         entry.setMetadata(ownership.metadata(label, name).build());
         entry.setAdditionalProperty(
-                SPEC,
-                ServiceEntryMapping.spec(
-                        host,
-                        context.options().meshInternal,
-                        instances,
-                        requireNonNullElse(ports, List.of()),
-                        problems));
-        entries.put(entry, problems);
+                SPEC, ServiceEntryMapping.spec(hostPrefix, context.options(), instances, current, problems));
+        return entry;
     }
 
     @Override

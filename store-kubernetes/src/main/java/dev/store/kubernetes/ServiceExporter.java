@@ -4,12 +4,9 @@ import dev.store.api.v1.ResolveResponse;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Syncs Store services to Kubernetes Services and EndpointSlices. The key is the name in Store. */
 final class ServiceExporter implements Reconciler {
@@ -17,8 +14,7 @@ final class ServiceExporter implements Reconciler {
     private final Ownership ownership;
     private final ServiceChanges changes;
     private final OwnedObjects<Service> services;
-    private final OwnedObjects<EndpointSlice> slices;
-    private final Function<String, List<EndpointSlice>> slicesBySource;
+    private final SliceWriter slices;
 
     ServiceExporter(
             SyncContext context,
@@ -33,26 +29,9 @@ final class ServiceExporter implements Reconciler {
                 context,
                 context.kubernetes().services().inNamespace(namespace),
                 serviceCache,
-                service ->
-                        List.of(service.getSpec().getType(), service.getSpec().getPorts()),
-                (from, to) -> {
-                    to.getSpec().setType(from.getSpec().getType());
-                    to.getSpec().setPorts(from.getSpec().getPorts());
-                });
-        slices = new OwnedObjects<>(
-                context,
-                context.kubernetes().discovery().v1().endpointSlices().inNamespace(namespace),
-                sliceCache,
-                slice -> Arrays.asList(
-                        slice.getPorts(),
-                        slice.getEndpoints(),
-                        slice.getMetadata().getOwnerReferences()),
-                (from, to) -> {
-                    to.setPorts(from.getPorts());
-                    to.setEndpoints(from.getEndpoints());
-                    to.getMetadata().setOwnerReferences(from.getMetadata().getOwnerReferences());
-                });
-        slicesBySource = sliceCache.index("source", ownership::source);
+                service -> service.getSpec().getPorts(),
+                (from, to) -> to.getSpec().setPorts(from.getSpec().getPorts()));
+        slices = new SliceWriter(context, sliceCache);
     }
 
     private boolean selected(String name) {
@@ -78,6 +57,7 @@ final class ServiceExporter implements Reconciler {
     @Override
     public Set<String> keys() {
         Set<String> keys = services.cache().keys(ownership::source);
+        keys.addAll(slices.cache().keys(ownership::source));
         changes.names().stream().filter(this::selected).forEach(keys::add);
         return keys;
     }
@@ -88,27 +68,26 @@ final class ServiceExporter implements Reconciler {
         problems.about(current);
         ResolveResponse source = context.store().service(name);
         if (!selected(name) || !source.getKnown()) {
-            if (current != null && context.mayRemove(problems)) {
+            if (current == null) {
+                slices.replace(name, List.of(), problems);
+            } else if (context.mayRemove(problems)) {
                 services.delete(current);
             }
             return;
         }
-        List<ExportedInstance> instances = ExportedInstance.select(source, ownership, false, problems);
-        Set<String> wanted = new HashSet<>();
+        List<ExportedInstance> instances = ExportedInstance.select(source, ownership, false, problems).stream()
+                .map(instance -> instance.servingOnly(source.getPolicy().getDefaultVersion()))
+                .toList();
+        Service service = null;
         // Without instances, an existing Service stays as it is and keeps its cluster IP.
         if (!instances.isEmpty()) {
             ObjectMeta metadata = ownership.metadata(Names.dnsLabel(name), name).build();
-            Service service = services.put(SliceMapping.service(metadata, instances, current, problems), problems);
-            if (service == null) {
-                return;
-            }
-            for (EndpointSlice slice : SliceMapping.slices(service, instances, ownership)) {
-                wanted.add(slice.getMetadata().getName());
-                slices.put(slice, problems);
-            }
+            service = services.put(
+                    metadata.getName(),
+                    existing -> SliceMapping.service(metadata, instances, existing.orElse(null), problems),
+                    problems);
         }
-        slicesBySource.apply(name).stream()
-                .filter(slice -> !wanted.contains(slice.getMetadata().getName()))
-                .forEach(slices::delete);
+        slices.replace(
+                name, service == null ? List.of() : SliceMapping.slices(service, instances, ownership), problems);
     }
 }

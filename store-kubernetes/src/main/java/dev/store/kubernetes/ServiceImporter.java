@@ -13,10 +13,10 @@ import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,34 +39,25 @@ final class ServiceImporter implements Reconciler {
     private final ObjectCache<EndpointSlice> slices;
     private final ServiceChanges changes;
     private final Function<String, List<Service>> servicesByStoreName;
-    private final Function<String, List<EndpointSlice>> slicesByService;
+    private final ServiceCaches caches;
+    private final RelatedCaches related;
+    private volatile Consumer<String> listener = name -> {};
 
-    ServiceImporter(
-            SyncContext context,
-            ObjectCache<Service> services,
-            ObjectCache<EndpointSlice> slices,
-            ServiceChanges changes) {
+    ServiceImporter(SyncContext context, ServiceCaches caches, ServiceChanges changes) {
         this.context = context;
-        this.services = services;
-        this.slices = slices;
+        this.caches = caches;
+        this.services = caches.services();
+        this.slices = caches.slices();
         this.changes = changes;
         servicesByStoreName = services.index("store-name", InstanceMapping::storeName);
-        slicesByService = slices.index("service", ServiceImporter::serviceKey);
-    }
-
-    private static String serviceKey(EndpointSlice slice) {
-        return slice.getMetadata().getNamespace() + "/" + Labels.label(slice, Labels.SLICE_SERVICE);
-    }
-
-    private String storeName(EndpointSlice slice) {
-        Service service = services.get(serviceKey(slice));
-        return service == null ? "" : InstanceMapping.storeName(service);
+        related = new RelatedCaches(context.kubernetes(), name -> listener.accept(name));
     }
 
     @Override
     public void watch(Consumer<String> changed) {
+        listener = changed;
         services.onChange(InstanceMapping::storeName, changed);
-        slices.onChange(this::storeName, changed);
+        slices.onChange(caches::storeName, changed);
         changes.onChange(name -> {
             if (changes.imported().contains(name)) {
                 changed.accept(name);
@@ -89,7 +80,8 @@ final class ServiceImporter implements Reconciler {
     @Override
     public void reconcile(String name, Problems problems) {
         List<Service> sources = servicesByStoreName.apply(name);
-        Map<String, InstanceMapping.Imported> desired = desired(sources, problems);
+        Set<String> undecided = new HashSet<>();
+        Map<String, InstanceMapping.Imported> desired = desired(sources, undecided, problems);
         ResolveResponse current = context.store().service(name);
         Map<String, InstanceState> existing = new HashMap<>();
         List<Instance> obsolete = new ArrayList<>();
@@ -98,7 +90,9 @@ final class ServiceImporter implements Reconciler {
             if (instance.getNode().equals(context.ownership().cluster())) {
                 existing.put(instance.getId(), state);
             }
-            if (!desired.containsKey(instance.getId()) && isRemovable(instance, problems)) {
+            if (!desired.containsKey(instance.getId())
+                    && undecided.stream().noneMatch(instance.getId()::startsWith)
+                    && isRemovable(instance, problems)) {
                 obsolete.add(instance);
             }
         }
@@ -114,8 +108,13 @@ final class ServiceImporter implements Reconciler {
         }
     }
 
-    /** Services share a name only by annotation. If default names collide, as for a-b/c and b/c-a, the oldest wins. */
-    private Map<String, InstanceMapping.Imported> desired(List<Service> sources, Problems problems) {
+    /**
+     * Services share a name only by annotation. If default names collide, as for a-b/c and b/c-a, the oldest wins.
+     *
+     * @param undecided receives the id prefixes of the Services whose instances are not known yet
+     */
+    private Map<String, InstanceMapping.Imported> desired(
+            List<Service> sources, Set<String> undecided, Problems problems) {
         List<Service> oldestFirst = new ArrayList<>(sources);
         oldestFirst.sort(
                 Comparator.comparing((Service service) -> service.getMetadata().getCreationTimestamp())
@@ -125,18 +124,24 @@ final class ServiceImporter implements Reconciler {
         for (Service service : oldestFirst) {
             problems.about(service);
             boolean defaultName = Labels.annotation(service, Labels.SERVICE).isEmpty();
-            Optional<String> mistake = InstanceMapping.mistake(service);
+            Optional<String> mistake = new ImportSettings(service).mistake();
             if (mistake.isPresent()) {
                 problems.add("InvalidSetting", mistake.get());
             } else if (defaultName && defaultNameTaken) {
                 problems.add("NameConflict", "another Service has the same name in Store; set " + Labels.SERVICE);
             } else {
                 defaultNameTaken |= defaultName;
-                desired.putAll(InstanceMapping.map(
-                        service,
-                        slicesByService.apply(Cache.metaNamespaceKeyFunc(service)),
-                        context.ownership().cluster(),
-                        problems));
+                Optional<RelatedObjects> objects = related.of(service, problems);
+                if (objects.isPresent()) {
+                    desired.putAll(InstanceMapping.map(
+                            service,
+                            caches.slicesOf(service),
+                            objects.get(),
+                            context.ownership().cluster(),
+                            problems));
+                } else {
+                    undecided.add(InstanceMapping.idPrefix(service));
+                }
             }
         }
         return desired;
@@ -153,7 +158,7 @@ final class ServiceImporter implements Reconciler {
         Service service = services.get(key);
         if (service != null
                 && !InstanceMapping.storeName(service).isEmpty()
-                && InstanceMapping.mistake(service).isPresent()) {
+                && new ImportSettings(service).mistake().isPresent()) {
             problems.add("RemovalDeferred", "the instances of " + key + " stay until its settings are valid");
             return false;
         }
@@ -194,12 +199,21 @@ final class ServiceImporter implements Reconciler {
                         .register(request));
     }
 
-    /** Ignores the health and draining that the instance inherits from a node record. */
+    /**
+     * Ignores what a node record or an operator sets. An operator's value hides the registered one, which is compared again
+     * when the operator withdraws it.
+     */
     private static boolean matches(InstanceState current, InstanceMapping.Imported wanted) {
-        Instance registered = current.getDrainedByNode()
-                ? current.getInstance().toBuilder().clearDraining().build()
-                : current.getInstance();
-        return registered.equals(wanted.instance())
+        Instance.Builder registered = current.getInstance().toBuilder();
+        if (current.getOverride().getDraining()) {
+            registered.setDraining(wanted.instance().getDraining());
+        } else if (current.getDrainedByNode()) {
+            registered.clearDraining();
+        }
+        if (current.getOverride().getWeight() != 0) {
+            registered.setWeight(wanted.instance().getWeight());
+        }
+        return registered.build().equals(wanted.instance())
                 && current.getChecksList().stream()
                         .anyMatch(check ->
                                 check.getName().equals(InstanceMapping.CHECK) && check.getStatus() == wanted.status());
@@ -230,5 +244,10 @@ final class ServiceImporter implements Reconciler {
                 }
             }
         }
+    }
+
+    @Override
+    public void close() {
+        related.close();
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.kubernetes;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -15,10 +16,10 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,23 +42,17 @@ final class SliceMapping {
 
     static Service service(
             ObjectMeta metadata, List<ExportedInstance> instances, @Nullable Service current, Problems problems) {
-        Map<String, Integer> published = new HashMap<>();
+        Map<String, ServicePort> existing = new LinkedHashMap<>();
         if (current != null) {
-            current.getSpec().getPorts().forEach(port -> published.put(port.getName(), port.getPort()));
+            current.getSpec()
+                    .getPorts()
+                    .forEach(port ->
+                            existing.put(Objects.requireNonNullElse(port.getName(), ExportedPorts.DEFAULT), port));
         }
-        List<ServicePort> ports = new ArrayList<>();
-        for (Port port : ExportedInstance.servicePorts(
-                instances, published, each -> transport(each) + each.getNumber(), problems)) {
-            // The target port is unused without a selector. It has the API server's default, so that ports compare
-            // equal.
-            ports.add(new ServicePortBuilder()
-                    .withName(port.getName())
-                    .withPort(port.getNumber())
-                    .withNewTargetPort(port.getNumber())
-                    .withProtocol(transport(port))
-                    .withAppProtocol(appProtocol(port))
-                    .build());
-        }
+        List<ServicePort> ports = new ExportedPorts(instances, Maps.transformValues(existing, ServicePort::getPort))
+                .list(port -> Protocols.transport(port) + port.getNumber(), problems).stream()
+                        .map(port -> servicePort(port, existing.get(port.getName())))
+                        .toList();
         return new ServiceBuilder()
                 .withMetadata(metadata)
                 .withNewSpec()
@@ -68,10 +63,24 @@ final class SliceMapping {
                 .build();
     }
 
+    /** Keeps the fields that Store has no value for, such as a node port. */
+    private static ServicePort servicePort(Port port, @Nullable ServicePort existing) {
+        ServicePortBuilder builder = existing == null ? new ServicePortBuilder() : new ServicePortBuilder(existing);
+        if (!port.getProtocol().isEmpty()) {
+            builder.withAppProtocol(appProtocol(port));
+        }
+        return builder.withName(port.getName())
+                .withPort(port.getNumber())
+                .withProtocol(Protocols.transport(port))
+                .build();
+    }
+
     static List<EndpointSlice> slices(Service service, List<ExportedInstance> instances, Ownership ownership) {
+        String defaultName = service.getSpec().getPorts().get(0).getName();
         Map<Shape, Map<String, ExportedInstance>> groups = new LinkedHashMap<>();
         for (ExportedInstance instance : instances) {
-            Shape shape = new Shape(instance.address().contains(":") ? "IPv6" : "IPv4", instance.ports());
+            Shape shape = new Shape(
+                    instance.address().contains(":") ? "IPv6" : "IPv4", ExportedPorts.served(instance, defaultName));
             groups.computeIfAbsent(shape, key -> new TreeMap<>())
                     .merge(instance.address(), instance, (first, second) -> first.ready() ? first : second);
         }
@@ -114,7 +123,8 @@ final class SliceMapping {
                 .withZone(instance.getZone().isEmpty() ? null : instance.getZone())
                 .withNewConditions()
                 .withReady(exported.ready())
-                .withServing(exported.serving())
+                // Without ready endpoints, kube-proxy would use those that are serving and terminating.
+                .withServing(exported.ready())
                 .withTerminating(instance.getDraining())
                 .endConditions()
                 .build();
@@ -124,17 +134,9 @@ final class SliceMapping {
         return new EndpointPortBuilder()
                 .withName(port.getName())
                 .withPort(port.getNumber())
-                .withProtocol(transport(port))
+                .withProtocol(Protocols.transport(port))
                 .withAppProtocol(appProtocol(port))
                 .build();
-    }
-
-    private static String transport(Port port) {
-        return switch (port.getProtocol()) {
-            case "udp" -> "UDP";
-            case "sctp" -> "SCTP";
-            default -> "TCP";
-        };
     }
 
     private static @Nullable String appProtocol(Port port) {

@@ -21,6 +21,8 @@ import dev.store.api.v1.DeregisterResponse;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.ListServicesRequest;
+import dev.store.api.v1.ListServicesResponse;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.ResolveRequest;
@@ -59,6 +61,16 @@ final class StoreCalls {
             Thread.currentThread().interrupt();
             throw new CancellationException("no longer the leader");
         }
+    }
+
+    /** Throws unless Store serves a linearizable read. */
+    void probe() {
+        var request = ListServicesRequest.newBuilder()
+                .setNamespace(calls.namespace())
+                .setRead(calls.freshness())
+                .setLimit(1);
+        await(calls.repeatable(
+                DiscoveryGrpc.getListServicesMethod(), request.build(), ListServicesResponse::getHeader));
     }
 
     /** Reads a service with all its instances, whatever their health. */

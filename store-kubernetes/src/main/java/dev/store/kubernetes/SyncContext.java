@@ -1,11 +1,12 @@
 package dev.store.kubernetes;
 
 import dev.store.api.client.Calls;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The clients, options and counters that last as long as the process. */
+/** The clients, options and counters. All but the Kubernetes client last as long as the process. */
 record SyncContext(
         SyncOptions options,
         Ownership ownership,
@@ -38,5 +39,17 @@ record SyncContext(
         metrics.deferredRemovals.incrementAndGet();
         problems.add("RemovalDeferred", "the removal is delayed by --max-removals " + options.maxRemovals);
         return false;
+    }
+
+    SyncContext withKubernetes(KubernetesClient client) {
+        return new SyncContext(options, ownership, store, client, writes, removals, metrics);
+    }
+
+    /** Throws unless the API server accepts the credentials and can read its storage. */
+    void probeKubernetes() {
+        kubernetes
+                .services()
+                .inNamespace(ownership.targetNamespace())
+                .list(new ListOptionsBuilder().withLimit(1L).build());
     }
 }

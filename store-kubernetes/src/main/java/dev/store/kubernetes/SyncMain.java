@@ -1,7 +1,6 @@
 package dev.store.kubernetes;
 
 import dev.store.api.client.StoreClient;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,8 +38,8 @@ public final class SyncMain {
 
     private static void run(SyncOptions options) throws IOException {
         try (StoreClient store = options.store.connect(System.getenv());
-                KubernetesClient kubernetes = KubernetesConnection.open(options.kubeconfig)) {
-            SyncContext context = SyncContext.of(options, store.calls(), kubernetes);
+                KubernetesConnection kubernetes = KubernetesConnection.open(options)) {
+            SyncContext context = SyncContext.of(options, store.calls(), kubernetes.client());
             Election election = new Election(context, store);
             try (StatusServer server = new StatusServer(options.listenAddress(), election, context.metrics())) {
                 Thread main = Thread.currentThread();

@@ -9,6 +9,7 @@ final class SyncMetrics {
     final AtomicLong storeWrites = new AtomicLong();
     final AtomicLong kubernetesWrites = new AtomicLong();
     final AtomicLong errors = new AtomicLong();
+    final AtomicLong resignations = new AtomicLong();
     final AtomicLong deferredRemovals = new AtomicLong();
     private final AtomicLong rounds = new AtomicLong();
     private volatile long lastRoundNanos = System.nanoTime();
@@ -33,6 +34,7 @@ final class SyncMetrics {
                 + metric("rounds_total", "Full comparisons of both sides.", rounds.get())
                 + metric("errors_total", "Failed attempts to sync an object.", errors.get())
                 + metric("removals_deferred_total", "Removals delayed by --max-removals.", deferredRemovals.get())
+                + metric("resignations_total", "Terms that ended because one side was unreachable.", resignations.get())
                 + header("writes_total", "Successful writes.")
                 + "store_sync_writes_total{target=\"store\"} " + storeWrites.get() + "\n"
                 + "store_sync_writes_total{target=\"kubernetes\"} " + kubernetesWrites.get() + "\n";

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,10 @@ import picocli.CommandLine.Option;
         description = "Sync services and configuration between a Kubernetes cluster and a Store namespace.")
 final class SyncOptions {
     private static final int MAX_REMOVALS = 100_000;
+    private static final int PROBES_BEFORE_RESIGNING = 6;
+
+    /** What two labels leave of a DNS name's 253 characters. */
+    private static final int MAX_SUFFIX_CHARACTERS = 125;
 
     @Option(
             names = "--cluster-name",
@@ -68,6 +73,20 @@ final class SyncOptions {
     boolean meshInternal;
 
     @Option(
+            names = "--istio-export-to",
+            split = ",",
+            paramLabel = "NAMESPACE",
+            description =
+                    "Namespaces that see the ServiceEntry objects; . is their own. Default: Istio's, usually all.")
+    List<String> istioExportTo = new ArrayList<>();
+
+    @Option(
+            names = "--istio-host-suffix",
+            paramLabel = "DOMAIN",
+            description = "The end of each ServiceEntry's host. Default: ${DEFAULT-VALUE}.")
+    String istioHostSuffix = "store";
+
+    @Option(
             names = "--config-groups",
             split = ",",
             paramLabel = "PATTERN",
@@ -88,6 +107,12 @@ final class SyncOptions {
             paramLabel = "TIME",
             description = "Time until a standby replaces an unresponsive leader. Default: ${DEFAULT-VALUE}.")
     String leaderTtl = "15s";
+
+    @Option(
+            names = "--resign-after",
+            paramLabel = "TIME",
+            description = "Time until a leader that cannot reach one side resigns. Default: ${DEFAULT-VALUE}.")
+    String resignAfter = "30s";
 
     @Option(
             names = "--resync",
@@ -126,6 +151,14 @@ final class SyncOptions {
         NamePatterns.validate("--to-kubernetes", toKubernetes);
         NamePatterns.validate("--to-istio", toIstio);
         NamePatterns.validate("--config-groups", configGroups);
+        istioExportTo.stream()
+                .filter(name -> !Set.of(".", "*").contains(name))
+                .forEach(name -> requireLabel("--istio-export-to", name));
+        if (!Names.isHostName(istioHostSuffix) || istioHostSuffix.length() > MAX_SUFFIX_CHARACTERS) {
+            throw new IllegalArgumentException("--istio-host-suffix: " + istioHostSuffix
+                    + " (expected: a domain in lower case, of at most " + MAX_SUFFIX_CHARACTERS + " characters)");
+        }
+        resignAfter();
         leaderTtl();
         resync();
         listenAddress();
@@ -133,6 +166,14 @@ final class SyncOptions {
 
     Duration leaderTtl() {
         return duration("--leader-ttl", leaderTtl);
+    }
+
+    Duration resignAfter() {
+        return duration("--resign-after", resignAfter);
+    }
+
+    Duration probeInterval() {
+        return resignAfter().dividedBy(PROBES_BEFORE_RESIGNING);
     }
 
     Duration resync() {

@@ -7,9 +7,12 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ResolveResponse;
+import dev.store.seeds.Cases;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -23,6 +26,7 @@ class ExportMappingTest {
 
     private final ResolveResponse.Builder source = ResolveResponse.newBuilder();
     private final Problems problems = new Problems();
+    private final SyncOptions options = new SyncOptions();
 
     @Test
     void unusableAddressesAreReportedAndLeftOut() {
@@ -57,6 +61,18 @@ class ExportMappingTest {
     }
 
     @Test
+    void defaultPortKeepsItsNumberWhenItIsRenamed() {
+        Port.Builder port =
+                add("10.0.0.1", 8080).getInstanceBuilder().getPortsBuilder(0).setName("http");
+        Service edited = service(null);
+        edited.getSpec().getPorts().get(0).setPort(80);
+        port.setName("web");
+        assertThat(service(edited).getSpec().getPorts())
+                .extracting(each -> each.getName() + ":" + each.getPort())
+                .containsExactly("web:80");
+    }
+
+    @Test
     void criticalInstanceIsReadyOnlyUnderProtection() {
         add("10.0.0.1", 80).setStatus(HealthStatus.HEALTH_STATUS_CRITICAL);
         assertThat(select(false).get(0).ready()).isFalse();
@@ -67,11 +83,104 @@ class ExportMappingTest {
     @Test
     void serviceEntryIsCutAtTheLimitOfIstio() {
         addMany(4_097);
-        Map<String, Object> spec =
-                ServiceEntryMapping.spec("db.default.store", true, select(true), List.of(), problems);
+        options.meshInternal = true;
+        Map<String, Object> spec = entry(Map.of());
         assertThat(spec).containsEntry("resolution", "STATIC").containsEntry("location", "MESH_INTERNAL");
         assertThat((List<?>) spec.get("endpoints")).hasSize(4_096);
         assertThat(problems.all().keySet()).extracting(Problems.Problem::reason).containsExactly("TooManyEndpoints");
+    }
+
+    @Test
+    void unnamedAndNamedPortsShareThePortThatCallersUse() {
+        for (List<String> names : List.of(List.of("", "http"), List.of("http", ""), List.of("web", "http"))) {
+            source.clear();
+            add("10.0.0.1", 8080).getInstanceBuilder().getPortsBuilder(0).setName(names.get(0));
+            Service before = service(null);
+            add("10.0.0.2", 8080).getInstanceBuilder().getPortsBuilder(0).setName(names.get(1));
+
+            assertThat(service(before)).isEqualTo(before);
+            assertThat(service(null).getSpec().getPorts())
+                    .extracting(ServicePort::getPort)
+                    .containsExactly(8080);
+            assertThat(problems.all()).isEmpty();
+        }
+    }
+
+    @Test
+    void mappingIsStableAndItsFirstPortReachesEveryFirstPort() {
+        Cases.run(100, random -> {
+            Service current = null;
+            for (int step = 0; step < 4; step++) {
+                source.clear();
+                for (int i = random.nextInt(4); i >= 0; i--) {
+                    List<String> names = new ArrayList<>(List.of("", "http", "HTTP", "grpc", "default", "default-2"));
+                    Collections.shuffle(names, random);
+                    Instance.Builder instance =
+                            add("10.0.0." + i, 1).getInstanceBuilder().clearPorts();
+                    names.subList(0, 1 + random.nextInt(3))
+                            .forEach(name ->
+                                    instance.addPortsBuilder().setName(name).setNumber(65_533 + random.nextInt(3)));
+                }
+                current = service(current);
+                assertThat(service(current).getSpec().getPorts())
+                        .isEqualTo(current.getSpec().getPorts());
+                assertThat(entry(entry(Map.of()))).isEqualTo(entry(Map.of()));
+                assertThat(current.getSpec().getPorts())
+                        .extracting(ServicePort::getPort)
+                        .doesNotHaveDuplicates()
+                        .allMatch(number -> number >= 1 && number <= 65_535);
+                String first = current.getSpec().getPorts().get(0).getName();
+                assertThat(SliceMapping.slices(current, select(false), OWNERSHIP).stream()
+                                .flatMap(slice -> slice.getPorts().stream()
+                                        .filter(port -> port.getName().equals(first))
+                                        .flatMap(port -> slice.getEndpoints().stream()
+                                                .map(endpoint ->
+                                                        endpoint.getAddresses().get(0) + ":" + port.getPort()))))
+                        .containsExactlyInAnyOrderElementsOf(source.getInstancesList().stream()
+                                .map(InstanceState::getInstance)
+                                .map(instance -> instance.getAddress() + ":"
+                                        + instance.getPorts(0).getNumber())
+                                .toList());
+            }
+        });
+    }
+
+    @Test
+    void serviceEntryKeepsTheFieldsOfItsUser() {
+        add("10.0.0.1", 5432);
+        assertThat(ServiceEntryMapping.capturesOtherTraffic(entry(Map.of()))).isTrue();
+        Map<String, Object> edited = Map.of(
+                "addresses",
+                List.of("240.1.0.1"),
+                "exportTo",
+                List.of("shop"),
+                "hosts",
+                List.of("db.default.store", "db.example"),
+                "ports",
+                List.of(Map.of("name", "default", "number", 1, "protocol", "MySQL", "targetPort", 2)));
+        assertThat(entry(edited)).containsAllEntriesOf(edited);
+        assertThat(ServiceEntryMapping.capturesOtherTraffic(entry(edited))).isFalse();
+
+        options.istioExportTo = List.of(".");
+        options.istioHostSuffix = "store.internal";
+        assertThat(entry(edited))
+                .containsEntry("exportTo", List.of("."))
+                .containsEntry("hosts", List.of("db.default.store.internal", "db.example"));
+    }
+
+    @Test
+    void serviceEntryTakesTheProtocolFromAPortsName() {
+        Port.Builder port = add("10.0.0.1", 80).getInstanceBuilder().getPortsBuilder(0);
+        Map.of("http-api", "HTTP", "grpc-web", "GRPC-WEB", "grpcs", "TLS", "httpd", "TCP")
+                .forEach((name, protocol) -> {
+                    port.setName(name);
+                    assertThat(entry(Map.of()))
+                            .containsEntry("ports", List.of(Map.of("name", name, "number", 80, "protocol", protocol)));
+                });
+    }
+
+    private Map<String, Object> entry(Map<String, Object> current) {
+        return ServiceEntryMapping.spec("db.default.", options, select(true), current, problems);
     }
 
     private Service service(@Nullable Service current) {

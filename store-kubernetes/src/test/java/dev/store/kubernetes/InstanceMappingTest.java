@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the mapping from Kubernetes endpoints to Store instances. */
@@ -65,8 +66,58 @@ class InstanceMappingTest {
         assertThat(InstanceMapping.storeName(service)).isEmpty();
     }
 
+    @Test
+    void portWithoutAnAppProtocolHasThatOfItsName() {
+        Map.of("grpc", "grpc", "https", "https", "http2-api", "http2", "sql", "tcp")
+                .forEach((name, protocol) -> assertThat(only(slice(name, true, false))
+                                .instance()
+                                .getPorts(0)
+                                .getProtocol())
+                        .isEqualTo(protocol));
+    }
+
+    @Test
+    void dualStackPodIsOneInstance() {
+        EndpointSlice v4 = slice("http", true, false);
+        v4.setAddressType("IPv4");
+        EndpointSlice v6 = slice("http", true, false);
+        v6.setAddressType("IPv6");
+        v6.getEndpoints().get(0).setAddresses(List.of("fd00::1"));
+        service.getSpec().setIpFamilies(List.of("IPv6", "IPv4"));
+        assertThat(only(v4, v6).instance().getAddress()).isEqualTo("fd00::1");
+
+        service.getMetadata().getAnnotations().put(Labels.IP_FAMILY, "IPv4");
+        assertThat(only(v4, v6).instance().getAddress()).isEqualTo("10.0.0.1");
+
+        service.getMetadata().getAnnotations().put(Labels.IP_FAMILY, "both");
+        assertThat(InstanceMapping.map(service, List.of(v4, v6), RelatedObjects.NONE, "east", new Problems()))
+                .hasSize(2);
+    }
+
+    @Test
+    void invalidAnnotationIsNamed() {
+        Map.of(
+                        Labels.ADDRESS,
+                        "node-port",
+                        Labels.IP_FAMILY,
+                        "6",
+                        Labels.PORT,
+                        "grpc",
+                        Labels.WEIGHT,
+                        "0",
+                        Labels.VERSION_LABEL,
+                        "a b",
+                        Labels.META_PREFIX + Ownership.CLUSTER_METADATA,
+                        "west")
+                .forEach((name, value) -> {
+                    service.getMetadata().setAnnotations(Map.of(name, value));
+                    assertThat(new ImportSettings(service).mistake().orElseThrow())
+                            .contains(name);
+                });
+    }
+
     private InstanceMapping.Imported only(EndpointSlice... slices) {
-        var instances = InstanceMapping.map(service, List.of(slices), "east", new Problems());
+        var instances = InstanceMapping.map(service, List.of(slices), RelatedObjects.NONE, "east", new Problems());
         assertThat(instances).hasSize(1);
         return instances.values().iterator().next();
     }

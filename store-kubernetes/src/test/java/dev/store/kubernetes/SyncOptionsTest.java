@@ -18,6 +18,12 @@ class SyncOptionsTest {
         Map.of(
                         "--resync",
                         "0s",
+                        "--resign-after",
+                        "0s",
+                        "--istio-export-to",
+                        "a b",
+                        "--istio-host-suffix",
+                        ".internal",
                         "--leader-ttl",
                         "soon",
                         "--listen",

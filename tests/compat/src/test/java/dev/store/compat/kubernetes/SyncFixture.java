@@ -17,13 +17,18 @@ import dev.store.harness.Distribution;
 import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
 import dev.store.harness.Shell;
+import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -58,6 +63,7 @@ final class SyncFixture implements AutoCloseable {
                 "--namespace=" + namespace,
                 "--show-only=templates/sync-rbac.yaml",
                 "--set=sync.enabled=true,sync.clusterName=east,sync.watchNamespace=" + watched,
+                "--set=sync.watchPods=true,sync.watchNodes=true,sync.watchIngresses=true",
                 "--set=sync.toKubernetes={*},sync.toIstio={*},sync.configGroups={*}");
         for (String document : rendered.split("(?m)^---$", -1)) {
             Matcher object = RBAC_OBJECT.matcher(document);
@@ -70,13 +76,27 @@ final class SyncFixture implements AutoCloseable {
     }
 
     SyncReplica start(String clusterName, String... flags) {
+        return start(kubeconfig, clusterName, flags);
+    }
+
+    /** A kubeconfig for another address of the API server. Its token is in a file beside it. */
+    Path kubeconfigVia(String endpoint) throws IOException {
+        Files.writeString(cluster.directory().resolve("kube-token"), plane.token(namespace, "store-sync") + "\n");
+        return Files.writeString(
+                cluster.directory().resolve("kubeconfig"),
+                Files.readString(kubeconfig)
+                        .replace(api.url(), "https://" + endpoint)
+                        .replaceFirst("token: \".*\"", "tokenFile: kube-token"));
+    }
+
+    SyncReplica start(Path config, String clusterName, String... flags) {
         int port = Ports.free();
         List<String> arguments = new ArrayList<>(List.of(
                 "kubernetes",
                 "sync",
                 "--namespace=shop",
                 "--cluster-name=" + clusterName,
-                "--kubeconfig=" + kubeconfig,
+                "--kubeconfig=" + config,
                 "--listen=127.0.0.1:" + port));
         arguments.addAll(List.of(flags));
         if (arguments.stream().noneMatch(flag -> flag.startsWith("--target-namespace"))) {
@@ -114,9 +134,13 @@ final class SyncFixture implements AutoCloseable {
 
     /** The API path of a collection or object in the namespace, such as {@code services/web}. */
     String path(String resource) {
-        String group = resource.startsWith("endpointslices")
-                ? "/apis/discovery.k8s.io/v1"
-                : resource.startsWith("serviceentries") ? "/apis/networking.istio.io/v1" : "/api/v1";
+        String group =
+                switch (resource.replaceFirst("[/?].*", "")) {
+                    case "endpointslices" -> "/apis/discovery.k8s.io/v1";
+                    case "serviceentries" -> "/apis/networking.istio.io/v1";
+                    case "ingresses" -> "/apis/networking.k8s.io/v1";
+                    default -> "/api/v1";
+                };
         return group + "/namespaces/" + namespace + "/" + resource;
     }
 
@@ -208,6 +232,35 @@ final class SyncFixture implements AutoCloseable {
                                 .getAsBoolean())
                         .map(endpoint -> endpoint.get("addresses").getAsString()))
                 .containsExactlyInAnyOrder(addresses));
+    }
+
+    /** Where kube-proxy may send the connections to each port of a Service, in the Service's order. */
+    Map<String, Set<String>> targets(String service) {
+        Map<String, Set<String>> targets = new LinkedHashMap<>();
+        objects(read("services/" + service).getAsJsonObject("spec"), "ports")
+                .forEach(port -> targets.put(port.get("name").getAsString(), new TreeSet<>()));
+        for (JsonObject slice : slices(service)) {
+            for (JsonObject endpoint : objects(slice, "endpoints")) {
+                JsonObject conditions = endpoint.getAsJsonObject("conditions");
+                if (conditions.get("ready").getAsBoolean()
+                        || conditions.get("serving").getAsBoolean()) {
+                    objects(slice, "ports").forEach(port -> targets.getOrDefault(
+                                    port.get("name").getAsString(), new TreeSet<>())
+                            .add(endpoint.get("addresses").getAsString() + ":" + port.get("port")));
+                }
+            }
+        }
+        return targets;
+    }
+
+    void annotate(String resource, String name, String value) {
+        patch(resource, "{metadata: {annotations: {'store.dev/%s': '%s'}}}".formatted(name, value));
+    }
+
+    void awaitDefaultPorts(String service, String... endpoints) {
+        eventually(() -> assertThat(instances(service))
+                .extracting(instance -> instance.address() + ":" + instance.port())
+                .containsExactlyInAnyOrder(endpoints));
     }
 
     void awaitEvent(String object, String reason, String text) {

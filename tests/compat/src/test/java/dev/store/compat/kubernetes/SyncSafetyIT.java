@@ -11,15 +11,20 @@ import dev.store.api.client.Keys;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.discovery.ServiceQuery;
+import dev.store.api.locks.HeldLock;
+import dev.store.api.locks.LockSpec;
 import dev.store.harness.ChildProcesses;
 import dev.store.harness.Cluster;
 import dev.store.harness.Node;
+import dev.store.network.TcpProxy;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +88,43 @@ class SyncSafetyIT {
         assertThat(sync.store.services().names().join()).containsExactly("db", "web");
         changeBothSides();
         awaitChanges();
+    }
+
+    @Test
+    void leaderThatCannotReachOneSideResigns() throws IOException {
+        try (TcpProxy kubernetes = TcpProxy.to(URI.create(sync.api.url()).getPort());
+                TcpProxy store =
+                        TcpProxy.to(URI.create("//" + cluster.endpoints()).getPort())) {
+            SyncReplica replica = sync.start(
+                    sync.kubeconfigVia(kubernetes.endpoint()),
+                    "east",
+                    "--endpoints=" + store.endpoint(),
+                    "--resign-after=2s",
+                    "--leader-ttl=1h",
+                    "--resync=1h");
+            sync.awaitInstances("web", "10.1.0.1");
+
+            // Open connections carry nothing, and new ones work.
+            kubernetes.silence();
+            sync.plane.kubelet().runPod(sync.namespace, "web-1", Map.of("app", "web"), "10.1.0.2", "a");
+            sync.awaitInstances("web", "10.1.0.1", "10.1.0.2");
+            assertThat(replica.log()).contains("resigning: cannot reach");
+
+            kubernetes.hang(true);
+            try (HeldLock successor = sync.store
+                    .locks()
+                    .lock(LockSpec.exclusive("kubernetes-sync.east"))
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join()) {
+                sync.eventually(() -> assertThat(replica.status("/readyz")).isEqualTo(503));
+            }
+            kubernetes.hang(false);
+            sync.eventually(() -> assertThat(replica.metric("leader")).isOne());
+
+            store.hang(true);
+            sync.eventually(() -> assertThat(replica.metric("leader")).isZero());
+            assertThat(replica.metric("resignations_total")).isGreaterThanOrEqualTo(2);
+        }
     }
 
     @Test
@@ -251,9 +293,18 @@ class SyncSafetyIT {
         sync.awaitRounds(replica, replica.metric("rounds_total") + 2);
         assertThat(replica.log()).doesNotContain("update ServiceEntry");
 
+        sync.store
+                .services()
+                .register(SyncFixture.machine("Pay_API", "10.2.0.7")
+                        .port("sql", 5432)
+                        .port("grpc-web", 81))
+                .join();
+        sync.awaitEvent("pay-api", "CapturesPort", "spec.addresses");
+        sync.patch("serviceentries/pay-api", "{spec: {addresses: ['240.1.0.1'], exportTo: ['.']}}");
         sync.register("Pay_API", "pay.example.com");
         sync.eventually(
                 () -> assertThat(spec.get().get("resolution").getAsString()).isEqualTo("DNS"));
+        assertThat(spec.get().keySet()).contains("addresses", "exportTo");
         Stream.of("10.2.0.7", "pay.example.com")
                 .forEach(id ->
                         sync.store.services().deregister("Pay_API", "vm", id).join());

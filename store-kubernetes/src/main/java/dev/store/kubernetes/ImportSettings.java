@@ -1,0 +1,136 @@
+package dev.store.kubernetes;
+
+import com.google.common.base.Splitter;
+import com.google.common.primitives.Ints;
+import dev.store.api.Limits;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The annotations with which a Service chooses how it is imported. The values are valid only without a {@link #mistake}. */
+record ImportSettings(Service service) {
+    static final String LOAD_BALANCER = "load-balancer";
+    static final String NODE_PORT = "node-port";
+    static final String NODE_PORT_INTERNAL = "node-port-internal";
+    static final String INGRESS = "ingress";
+
+    private static final String BOTH_FAMILIES = "both";
+    private static final Set<String> OWN_METADATA = Set.of(Ownership.CLUSTER_METADATA, Ownership.NAMESPACE_METADATA);
+
+    String address() {
+        return Labels.annotation(service, Labels.ADDRESS);
+    }
+
+    /** The pod label that holds the version; empty to use the Service's version. */
+    String versionLabel() {
+        return Labels.annotation(service, Labels.VERSION_LABEL);
+    }
+
+    /** 0 if the Service sets none. */
+    int weight() {
+        return Objects.requireNonNullElse(Ints.tryParse(Labels.annotation(service, Labels.WEIGHT)), 0);
+    }
+
+    List<String> tags() {
+        return Splitter.on(',')
+                .trimResults()
+                .omitEmptyStrings()
+                .splitToList(Labels.annotation(service, Labels.TAGS))
+                .stream()
+                .distinct()
+                .toList();
+    }
+
+    Map<String, String> metadata() {
+        Map<String, String> metadata = new TreeMap<>();
+        service.getMetadata().getAnnotations().forEach((name, value) -> {
+            if (name.startsWith(Labels.META_PREFIX)) {
+                metadata.put(name.substring(Labels.META_PREFIX.length()), value);
+            }
+        });
+        return metadata;
+    }
+
+    /** The Service's ports, with the chosen default port first. */
+    List<ServicePort> ports() {
+        return service.getSpec().getPorts().stream()
+                .sorted(Comparator.comparing(port -> !isChosen(port)))
+                .toList();
+    }
+
+    /** Leaves out the items of the other IP family, unless the chosen family has none. Host names stay. */
+    <T> List<T> ofOneFamily(List<T> items, Function<T, String> familyOf) {
+        String annotated = Labels.annotation(service, Labels.IP_FAMILY);
+        List<String> families = service.getSpec().getIpFamilies();
+        String chosen = annotated.isEmpty() && !families.isEmpty() ? families.get(0) : annotated;
+        if (items.stream().map(familyOf).noneMatch(chosen::equals)) {
+            return items;
+        }
+        String other = chosen.equals("IPv4") ? "IPv6" : "IPv4";
+        return items.stream()
+                .filter(item -> !other.equals(familyOf.apply(item)))
+                .toList();
+    }
+
+    /** Describes a mistake in the Service's label or annotations. */
+    Optional<String> mistake() {
+        if (!Labels.label(service, Labels.SYNC).equals(Labels.TO_STORE)) {
+            return Optional.of("the label " + Labels.SYNC + " of a Service must be " + Labels.TO_STORE);
+        }
+        return check(Labels.SERVICE, Names::isStoreName, "1 to 128 characters of A-Z a-z 0-9 . _ - : @")
+                .or(this::addressMistake)
+                .or(() -> check(
+                        Labels.IP_FAMILY,
+                        family -> family.equals(BOTH_FAMILIES)
+                                || service.getSpec().getIpFamilies().contains(family),
+                        "one of the Service's ipFamilies, or both"))
+                .or(() -> check(
+                        Labels.PORT,
+                        port -> ports().stream().anyMatch(this::isChosen),
+                        "the name or number of a port of the Service"))
+                .or(() -> check(
+                        Labels.WEIGHT,
+                        text -> weight() >= 1 && weight() <= Limits.INSTANCE_WEIGHT,
+                        "a whole number from 1 to " + Limits.INSTANCE_WEIGHT))
+                .or(() -> check(Labels.VERSION_LABEL, Names::isLabelName, "the name of a pod label"))
+                .or(() -> metadata().keySet().stream()
+                        .filter(OWN_METADATA::contains)
+                        .findFirst()
+                        .map(name -> "the sync sets the metadata " + name + "; remove " + Labels.META_PREFIX + name));
+    }
+
+    private Optional<String> addressMistake() {
+        List<String> possible = new ArrayList<>(List.of("pod", INGRESS));
+        if (ports().stream().anyMatch(port -> port.getNodePort() != null)) {
+            possible.addAll(List.of(NODE_PORT, NODE_PORT_INTERNAL));
+        }
+        if ("LoadBalancer".equals(service.getSpec().getType())) {
+            possible.add(LOAD_BALANCER);
+        }
+        return check(
+                Labels.ADDRESS,
+                possible::contains,
+                String.join(" or ", possible) + " for this " + service.getSpec().getType() + " Service");
+    }
+
+    private Optional<String> check(String annotation, Predicate<String> valid, String expected) {
+        String value = Labels.annotation(service, annotation);
+        return value.isEmpty() || valid.test(value)
+                ? Optional.empty()
+                : Optional.of(annotation + " must be " + expected);
+    }
+
+    private boolean isChosen(ServicePort port) {
+        String chosen = Labels.annotation(service, Labels.PORT);
+        return chosen.equals(port.getName()) || chosen.equals(String.valueOf(port.getPort()));
+    }
+}
