@@ -259,3 +259,31 @@ test("removing the protection of a service needs a confirmation", async ({ page,
     await button(question, "Remove protection").click();
     await expect(page.locator(".facts")).toContainText("shorter timeout");
 });
+
+test("a conflict keeps the chosen bytes, labels and reason", async ({ page, open, namespace, publish }) => {
+    const details = (owner) => ({ type: "CONFIG_TYPE_TEXT", labels: { owner, "a=b": " c " } });
+    await publish("pw-one", "", details("nobody"));
+    await open("config", { entry, tab: "edit" });
+    await setEditorText(page.locator("store-editor"), "pw\u00a0two");
+    await expect(page.getByRole("list", { name: "Problems" })).toContainText("Invisible character U+00A0");
+    await expect(page.locator(".cm-specialChar")).toHaveText("U+00A0");
+    const labels = page.getByLabel("Labels");
+    await labels.fill((await labels.inputValue()).replace("nobody", "me"));
+    await publish("pw-three\n", "", details("them"));
+    await button(page, "Review and publish").click();
+
+    const dialog = page.getByRole("dialog");
+    await button(dialog.getByRole("group", { name: "Conflict at line 1" }), "Keep mine").click();
+    await expect(dialog.getByRole("group", { name: "Changes to version 2" })).toContainText(
+        "pwU+00A0two no line break",
+    );
+    await confirm(page, "Publish", "x".repeat(1025));
+    await expect(dialog.getByRole("alert")).toContainText("Resolve the conflict in the label owner");
+    await button(dialog, "Keep mine").click();
+    await button(dialog, "Publish").click();
+    await expect(dialog.getByRole("alert")).toContainText("comment");
+    await confirm(page, "Publish", " é  <b> ");
+    await expect(page.getByText("Published version 3.")).toBeVisible();
+    const published = { ...details("me"), content: base64("pw\u00a0two"), comment: " é  <b> " };
+    expect((await call("config/get", { namespace, key })).entry).toMatchObject(published);
+});

@@ -11,6 +11,7 @@ import {
     text,
     tokenFor,
 } from "./support/fixtures.js";
+import { seededRandom } from "./support/random.js";
 
 /** Reads and writes the keys of a namespace behind the page's back. */
 function store(namespace) {
@@ -196,4 +197,42 @@ test("a reader of one prefix sees only its names, and is offered no change", asy
     await link(page, lease).click();
     await expect(link(page, "team-a/db")).toBeVisible();
     await expect(changes).toHaveCount(0);
+});
+
+test("pasted text keeps its bytes, and line endings are shown and switched", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    await kv.put("run.sh", "#!/bin/sh\r\necho old\r\n");
+    await open("keys", { key: "run.sh" });
+    await expect(page.getByText("CRLF line endings")).toBeVisible();
+    await link(page, "Edit").click();
+    const endings = page.getByLabel("Line endings");
+    await expect(endings).toHaveValue("CRLF");
+    await setEditorText(editor(page), "#!/bin/sh\necho new\n");
+    await expect(endings).toHaveValue("LF");
+    await page.keyboard.press("ControlOrMeta+z");
+    await expect(endings).toHaveValue("CRLF");
+
+    const random = seededRandom();
+    const parts = ["a", " ", "\t", "\n", "\r\n", "\r\n", "\r", "\u00a0", "\ufeff", "\u2028", "😀", "}"];
+    const texts = Array.from({ length: 100 }, () =>
+        Array.from({ length: 1 + random(6) }, () => parts[random(parts.length)]).join(""),
+    );
+    const pasteEach = (box, all) =>
+        all.map((pasted) => {
+            const modifier = /Mac/.test(navigator.platform) ? "metaKey" : "ctrlKey";
+            box.dispatchEvent(new KeyboardEvent("keydown", { key: "a", [modifier]: true }));
+            const clipboardData = new DataTransfer();
+            clipboardData.setData("text/plain", pasted);
+            box.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+            return box.getRootNode().host.value;
+        });
+    expect(await editor(page).getByRole("textbox").evaluate(pasteEach, texts)).toEqual(texts);
+
+    await setEditorText(editor(page), "a\n");
+    await page.keyboard.insertText("b\r\nc");
+    await expect(editor(page)).toContainText("The pasted lines were converted to LF");
+    await endings.selectOption("CRLF");
+    await button(page, "Save").click();
+    await expect(page.getByText("Saved run.sh")).toBeVisible();
+    expect(text((await kv.get("run.sh")).value)).toBe("a\r\nb\r\nc");
 });

@@ -1,4 +1,7 @@
 // Numbers, sizes and times as text. The functions accept strings, because the JSON API sends 64-bit integers as strings.
+import { INVISIBLE } from "./characters.js";
+
+const UNPRINTABLE = new RegExp(`\\p{Cc}|${INVISIBLE.source}`, "gu");
 
 /** @typedef {number | string} Numeric */
 
@@ -50,13 +53,12 @@ export function relativeTime(epochMilliseconds) {
 }
 
 /**
- * Replaces control characters and bidirectional overrides with escapes, so that a name cannot pose as another.
+ * Replaces control characters and other invisible characters with escapes, so that a name cannot pose as another.
  * @param {string} text
  */
 export function printable(text) {
-    return text.replace(
-        /[\p{Cc}\p{Bidi_Control}\u200b\ufeff]/gu,
-        (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    return text.replace(UNPRINTABLE, (character) =>
+        character.replace(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`),
     );
 }
 

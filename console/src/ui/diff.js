@@ -1,10 +1,12 @@
 import { html, nothing } from "lit";
+import { codePointName, INVISIBLE, lineEndings } from "../core/characters.js";
 import { Component } from "../core/element.js";
-import { count, printable } from "../core/format.js";
+import { count } from "../core/format.js";
 import { diffLines, splitLines } from "../core/line-diff.js";
 
 const CONTEXT_LINES = 3;
 const ROWS_PER_STEP = 500;
+const AROUND_INVISIBLE = new RegExp(`((?:${INVISIBLE.source})+)`, "u");
 
 /** @typedef {{kind: "same" | "removed" | "added" | "gap", text: string, from?: number, to?: number, other?: string}} Row */
 
@@ -23,6 +25,8 @@ class DiffElement extends Component {
     render() {
         const rows = diffRows(splitLines(this.from), splitLines(this.to));
         const [added, removed] = ["added", "removed"].map((kind) => rows.filter((row) => row.kind === kind).length);
+        const endings = lineEndings(this.from + this.to);
+        const showEndings = endings === "Mixed" || (endings === "CRLF" && !lineEndings(this.from));
         const more = () => (this.limit += ROWS_PER_STEP);
         return html`<div class="diff-header">
                 <span>${this.label}</span>
@@ -31,7 +35,7 @@ class DiffElement extends Component {
                 >
             </div>
             <div class="diff-lines" role="group" aria-label=${this.label} tabindex="0">
-                ${rows.slice(0, this.limit).map(renderRow)}
+                ${rows.slice(0, this.limit).map((row) => renderRow(row, showEndings))}
             </div>
             ${rows.length > this.limit ? html`<button type="button" class="ghost" @click=${more}>Show more (${count(rows.length - this.limit, "line")} left)</button>` : nothing}`;
     }
@@ -74,13 +78,20 @@ function diffRows(from, to) {
     return rows;
 }
 
-/** @param {Row} row */
-function renderRow({ kind, text, from, to, other }) {
+/**
+ * @param {Row} row
+ * @param {boolean} showEndings whether each changed line names its ending
+ */
+function renderRow({ kind, text, from, to, other }, showEndings) {
     if (kind === "gap") return html`<div class="gap">${text}</div>`;
     const sign = { same: "", removed: "−", added: "+" }[kind];
+    const ending = lineEndings(text);
+    const named = kind !== "same" && (showEndings || (other === undefined ? !ending : ending !== lineEndings(other)));
     return html`<div class=${kind}>
         <span aria-hidden="true">${from}</span><span aria-hidden="true">${to}</span><span>${sign}</span>
-        <code>${other === undefined ? withoutBreak(text) : markChange(text, other)}</code>
+        <code
+            >${other === undefined ? revealed(withoutBreak(text)) : markChange(text, other)}${named ? html` <span class="invisible">${ending ?? "no line break"}</span>` : nothing}</code
+        >
     </div>`;
 }
 
@@ -95,10 +106,6 @@ function withoutBreak(line) {
  */
 function markChange(line, other) {
     const [text, counterpart] = [line, other].map((value) => [...withoutBreak(value)]);
-    if (text.join("") === counterpart.join("")) {
-        const ending = line.endsWith("\r\n") ? "CRLF" : line.endsWith("\n") ? "LF" : "no line break";
-        return html`${withoutBreak(line)} <mark>${ending}</mark>`;
-    }
     const shorter = Math.min(text.length, counterpart.length);
     let [start, end] = [0, 0];
     while (start < shorter && text[start] === counterpart[start]) start++;
@@ -108,7 +115,19 @@ function markChange(line, other) {
         text.slice(start, text.length - end),
         text.slice(text.length - end),
     ];
-    return html`${before.join("")}<mark>${printable(changed.join(""))}</mark>${after.join("")}`;
+    return html`${revealed(before.join(""))}<mark>${revealed(changed.join(""))}</mark>${revealed(after.join(""))}`;
+}
+
+/**
+ * Shows a text with the code points of its invisible characters.
+ * @param {string} text
+ */
+export function revealed(text) {
+    /** @param {string} run */
+    const names = (run) => [...run].map((character) => codePointName(character.codePointAt(0))).join(" ");
+    return text
+        .split(AROUND_INVISIBLE)
+        .map((part, i) => (i % 2 ? html`<span class="invisible">${names(part)}</span>` : part));
 }
 
 customElements.define("store-diff", DiffElement);

@@ -2,10 +2,12 @@ import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
 import { search, searchKeymap } from "@codemirror/search";
-import { Compartment, EditorState, Text } from "@codemirror/state";
+import { Compartment, EditorState } from "@codemirror/state";
 import { EditorView, highlightActiveLine, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { ReactiveElement } from "lit";
+import { codePointName, INVISIBLE } from "../core/characters.js";
 import { language } from "./editor-languages.js";
+import { exactText, lineEndingBar, textChanged, textOf } from "./editor-line-endings.js";
 
 /** @typedef {{message: string, line?: number, column?: number, severity?: "error" | "warning"}} Problem line and column start at 1 */
 
@@ -21,7 +23,30 @@ const THEME = EditorView.theme({
     ".cm-lineNumbers .cm-gutterElement": { minWidth: "40px", paddingRight: "8px" },
     ".cm-activeLine": { background: "transparent" },
     "&.cm-focused .cm-activeLine": { background: "var(--hover)" },
-    ".cm-specialChar": { color: "var(--error)" },
+    ".cm-specialChar": {
+        color: "var(--error)",
+        border: "1px solid",
+        borderRadius: "3px",
+        fontSize: "10px",
+        padding: "0 2px",
+    },
+    ".cm-panels-bottom": { zIndex: "1" },
+    ".line-endings": {
+        display: "flex",
+        flexWrap: "wrap",
+        justifyContent: "end",
+        alignItems: "center",
+        gap: "0 14px",
+        padding: "3px 12px",
+        color: "var(--muted)",
+    },
+    ".line-endings select": {
+        minHeight: "24px",
+        font: "inherit",
+        background: "var(--surface)",
+        color: "var(--text)",
+        borderRadius: "4px",
+    },
     ".cm-panels, .cm-tooltip": { background: "var(--surface-2)", color: "var(--text)", borderColor: "var(--border)" },
     ".cm-button, .cm-textfield": {
         background: "var(--surface)",
@@ -30,6 +55,16 @@ const THEME = EditorView.theme({
         borderRadius: "4px",
     },
     ".cm-panel.cm-search [name=close]": { color: "var(--text)" },
+});
+
+const MARK_INVISIBLE = highlightSpecialChars({
+    addSpecialChars: INVISIBLE,
+    render: (code) =>
+        Object.assign(document.createElement("span"), {
+            className: "cm-specialChar",
+            title: "Invisible character",
+            textContent: codePointName(code),
+        }),
 });
 
 /**
@@ -47,7 +82,7 @@ const TYPE_OVER_SELECTION = EditorView.domEventHandlers({
 
 /**
  * `<store-editor .value format label ?readonly .problems>` is a text editor. It fires `change` after each edit by the user.
- * Text with CRLF line breaks keeps them. Tab moves the focus, so the editor is no keyboard trap.
+ * The text keeps its line endings. Tab moves the focus, so the editor is no keyboard trap.
  *
  * It has a shadow root, in which CodeMirror adds its styles without the inline `<style>` that the CSP forbids.
  */
@@ -57,7 +92,6 @@ export class EditorElement extends ReactiveElement {
     /** @type {EditorView | undefined} */
     #view;
     #options = new Compartment();
-    #lineBreak = "\n";
     /** The value that the editor shows, to tell an edit by the user from a new value. */
     #shown = "";
 
@@ -114,37 +148,38 @@ export class EditorElement extends ReactiveElement {
 
     #createState() {
         this.#shown = this.value;
-        this.#lineBreak = this.value.includes("\r\n") && !/(?<!\r)\n/.test(this.value) ? "\r\n" : "\n";
+        const exact = exactText(this.value);
         const extensions = [
+            exact.extensions,
             [
                 THEME,
                 TYPE_OVER_SELECTION,
                 lineNumbers(),
                 history(),
-                highlightSpecialChars(),
+                MARK_INVISIBLE,
                 bracketMatching(),
                 indentOnInput(),
                 search({ top: true }),
             ],
             [EditorView.lineWrapping, keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap])],
             this.#options.of(this.#optionExtensions()),
-            EditorView.updateListener.of((update) => update.docChanged && this.#edited(update.state)),
+            EditorView.updateListener.of((update) => textChanged(update) && this.#edited(update.state)),
         ];
-        // Splitting the text here keeps a stray CR, which CodeMirror would take for a line break.
-        return EditorState.create({ doc: Text.of(this.value.split(this.#lineBreak)), extensions });
+        return EditorState.create({ doc: exact.doc, extensions });
     }
 
     #optionExtensions() {
         return [
             language(this.format),
             this.readonly ? EditorState.readOnly.of(true) : [lintGutter(), highlightActiveLine()],
+            this.readonly || this.format === "hex" ? [] : lineEndingBar,
             EditorView.contentAttributes.of({ "aria-label": this.label, tabindex: "0" }),
         ];
     }
 
     /** @param {EditorState} state */
     #edited(state) {
-        this.value = this.#shown = state.doc.sliceString(0, state.doc.length, this.#lineBreak);
+        this.value = this.#shown = textOf(state);
         this.dispatchEvent(new Event("change"));
     }
 

@@ -1,12 +1,14 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { toBytes, toText } from "../../core/bytes.js";
+import { hiddenTraits } from "../../core/characters.js";
 import { size } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { copyButton, empty, errorNotice, facts, loaded, notice, time } from "../../ui/parts.js";
 import { rollBack } from "./actions.js";
 import { EntryPart } from "./entry-part.js";
-import { authorOf, entryHref, formatOf, FORMATS, labelLines } from "./entry.js";
+import { authorOf, entryHref, formatOf, FORMATS } from "./entry.js";
+import { labelLines } from "./labels.js";
 
 /** One version of an entry, read-only: the newest one unless the URL names another. */
 class ContentTab extends EntryPart {
@@ -80,12 +82,7 @@ class ContentTab extends EntryPart {
      */
     #content(entry, text) {
         const format = formatOf(entry.type);
-        const traits = [
-            FORMATS[format],
-            size(entry.size_bytes),
-            text.includes("\r\n") && "CRLF",
-            text.startsWith("\ufeff") && "byte order mark",
-        ];
+        const traits = [FORMATS[format], size(entry.size_bytes), ...hiddenTraits(text)];
         const labels = labelLines(entry.labels).map((label) => html`<span class="tag">${label}</span> `);
         return html`<div class="card card-body stack config-facts">
                 ${entry.description ? html`<p>${entry.description}</p>` : nothing}
@@ -98,7 +95,7 @@ class ContentTab extends EntryPart {
             </div>
             <div class="card">
                 <div class="card-header">
-                    <span class="muted">${traits.filter(Boolean).join(" · ")}</span>
+                    <span class="muted">${traits.join(" · ")}</span>
                     <div class="row">
                         ${copyButton(text, "Copy content")}
                         <button class="small" @click=${() => download(this.key.name, entry.content)}>Download</button>

@@ -5,7 +5,10 @@ import { DRAFT_PREFIX, storedDraftKeys, trackDrafts } from "../../core/unsaved.j
 import { pathOf } from "./entry.js";
 
 /** @typedef {import("./entry.js").Key} Key */
-/** @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content}} Draft */
+/**
+ * `conflicts` names the fields other than the text that a merge could not decide.
+ * @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content, conflicts?: string[]}} Draft
+ */
 
 /** @type {Map<string, Draft>} */
 const drafts = new Map(storedDraftKeys().map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]));

@@ -1,28 +1,28 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { toBase64, toText } from "../../core/bytes.js";
+import { invisibleCharacters } from "../../core/characters.js";
 import { count, size } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href, navigate } from "../../core/router.js";
 import { openDialog } from "../../ui/dialog.js";
 import { icon } from "../../ui/icons.js";
 import { badge, errorNotice, field, inputValue, loaded, notice, pageHeader } from "../../ui/parts.js";
+import { firstMarker } from "./conflicts.js";
 import { discardDraft, findDraft, saveDraft } from "./drafts.js";
 import { EntryPart } from "./entry-part.js";
 import {
     afterTyping,
     entryHref,
     FORMATS,
-    labelLines,
     loadHead,
     MAX_CONTENT_BYTES,
-    parseLabels,
     sameContent,
     template,
     typeOf,
 } from "./entry.js";
 import { contentDiff } from "./forms.js";
-import { firstMarker } from "./merge.js";
+import { labelLines, labelProblem, parseLabels } from "./labels.js";
 import { reviewDraft } from "./publish-dialog.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
@@ -83,7 +83,7 @@ class EditPage extends EntryPart {
 
     /** @param {Partial<Content>} changes */
     #edit(changes) {
-        if (this.draft) this.#keep({ base: this.draft.base, content: { ...this.draft.content, ...changes } });
+        if (this.draft) this.#keep({ ...this.draft, content: { ...this.draft.content, ...changes } });
     }
 
     /**
@@ -112,19 +112,20 @@ class EditPage extends EntryPart {
             { ...this.target, type: typeOf(format), content: toBase64(bytes) },
             { signal },
         );
-        return {
-            edits,
-            problems: problems.map(({ message, line, column, warning }) => ({
-                message,
-                line,
-                column,
-                severity: warning ? "warning" : "error",
-            })),
-        };
+        /** @type {Problem[]} */
+        const found = problems.map(({ message, line, column, warning }) => ({
+            message,
+            line,
+            column,
+            severity: warning ? "warning" : "error",
+        }));
+        return { edits, problems: [...found, ...invisibleCharacters(text)] };
     }
 
     async #review() {
         if (!this.draft || this.#reviewing) return;
+        this.failure = labelProblem(this.#labelText);
+        if (this.failure) return;
         const { namespace, key } = this.target;
         this.#reviewing = true;
         const published = await reviewDraft(key, this.draft, {
@@ -279,7 +280,7 @@ class EditPage extends EntryPart {
         /** @param {Event} event */
         const label = (event) => this.#edit({ labels: parseLabels((this.#labelText = inputValue(event))) });
         return html`<fieldset class="grid" ?disabled=${!this.writable}>
-            ${field("Description", html`<textarea rows="2" maxlength="1024" placeholder="What this entry is for" .value=${description} @input=${describe}></textarea>`)}
+            ${field("Description", html`<textarea rows="2" placeholder="What this entry is for" .value=${description} @input=${describe}></textarea>`)}
             ${field("Labels", html`<textarea rows="2" spellcheck="false" placeholder="One name=value on each line" .value=${this.#labelText} @input=${label}></textarea>`)}
         </fieldset>`;
     }

@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
 import { toText } from "../../core/bytes.js";
 import { href, route } from "../../core/router.js";
+import { labelLines } from "./labels.js";
 
 /** @typedef {{group: string, name: string}} Key */
 /** @typedef {keyof typeof FORMATS} Format */
@@ -160,24 +161,6 @@ export function authorOf({ author, principal }) {
     const both = author && principal && principal !== "anonymous" && author !== principal;
     return html`<bdi>${author || principal || "anonymous"}</bdi>
         ${both ? html`<small>(signed in as ${principal})</small>` : nothing}`;
-}
-
-/** @param {Record<string, string>} labels */
-export function labelLines(labels) {
-    return Object.entries(labels)
-        .map(([name, value]) => `${name}=${value}`)
-        .sort();
-}
-
-/**
- * @param {string} text one NAME=VALUE on each line
- * @returns {Record<string, string>}
- */
-export function parseLabels(text) {
-    const pairs = text.split("\n").filter((line) => line.trim());
-    return Object.fromEntries(
-        pairs.map((line) => line.split(/=(.*)/s)).map(([name, value]) => [name.trim(), value ?? ""]),
-    );
 }
 
 /**

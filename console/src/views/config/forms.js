@@ -4,22 +4,21 @@ import { loadStyles } from "../../core/element.js";
 import { identity } from "../../core/session.js";
 import "../../ui/diff.js";
 import { field } from "../../ui/parts.js";
-import { FORMATS, labelLines, parseLabels } from "./entry.js";
+import { FORMATS } from "./entry.js";
+import { labelLines, labelProblem, parseLabels } from "./labels.js";
 
 await loadStyles(new URL("config.css", import.meta.url).href);
 
 const AUTHOR_KEY = "store.author";
 
-/** Asks for the reason of a change. A user who is not signed in can also give a name for the history. */
+/**
+ * Asks for the reason of a change. A user who is not signed in can also give a name for the history. The node checks the
+ * lengths, because `maxlength` would silently cut off pasted text.
+ */
 export function reasonFields(reason = "") {
-    const author = html`<input
-        name="author"
-        maxlength="128"
-        autocomplete="name"
-        value=${localStorage.getItem(AUTHOR_KEY) ?? ""}
-    />`;
+    const author = html`<input name="author" autocomplete="name" value=${localStorage.getItem(AUTHOR_KEY) ?? ""} />`;
     return html`<div class="config-reason">
-        ${field("Reason", html`<input name="reason" required pattern=".*\\S.*" maxlength="1024" autocomplete="off" placeholder="Shown in the history" value=${reason} />`)}
+        ${field("Reason", html`<input name="reason" required pattern=".*\\S.*" autocomplete="off" placeholder="Shown in the history" value=${reason} />`)}
         ${identity.value?.principal === "anonymous" ? field("Author (optional)", author) : nothing}
     </div>`;
 }
@@ -28,7 +27,7 @@ export function reasonFields(reason = "") {
 export function attribution(values) {
     const author = String(values.get("author") ?? "").trim();
     if (values.has("author")) localStorage.setItem(AUTHOR_KEY, author);
-    return { author, comment: String(values.get("reason")).trim() };
+    return { author, comment: String(values.get("reason")) };
 }
 
 /** @param {Api<"ConfigGrayRule">} [rule] */
@@ -62,6 +61,8 @@ export function ruleOf(values) {
             .split("\n")
             .map((line) => line.trim())
             .filter(Boolean);
+    const problem = labelProblem(lines("labels").join("\n"));
+    if (problem) throw new Error(problem);
     const labels = parseLabels(lines("labels").join("\n"));
     const rule = {
         percent: Number(values.get("percent")),

@@ -1,162 +1,168 @@
-// The three-way merge of two edits of one version, by lines, as diff3 and git do it.
-import { diffLines, splitLines } from "../../core/line-diff.js";
+// The three-way merge of two edits of one text.
+//
+// A merge by lines, as in diff3 and git, guesses which lines correspond. With moved blocks and repeated lines it can guess
+// wrongly, and apply an edit to another list item. This merge matches only anchors: blocks whose name occurs exactly once
+// in each version, and across which no name is moved or repeated. The text between two anchors is taken whole from the
+// side that changed it. If both sides changed it, that is a conflict.
+import { lineEndings } from "../../core/characters.js";
+import { splitLines } from "../../core/line-diff.js";
+import { firstMarker, markConflict, resolveAll } from "./conflicts.js";
+import { indentation, outline } from "./outline.js";
 
-/** @typedef {import("../../core/line-diff.js").Change} Change */
+/** @typedef {import("./entry.js").Format} Format */
+/** @typedef {import("./outline.js").Block} Block */
+/** @typedef {string | import("./conflicts.js").Sides} Piece merged text, or a conflict */
+/** @typedef {string[][]} Versions the lines of the base, of this user's edit and of the other edit */
+
+/** Deeper blocks are merged as a whole. This bounds the time and the stack. */
+const MAX_DEPTH = 32;
 
 /**
- * A part of a text that both sides changed. `start` and `end` are the offsets of the part with its markers.
- * @typedef {{start: number, end: number, line: number, mine: string, theirs: string}} Conflict
- */
-
-const [MINE, SEPARATOR, THEIRS] = ["<<<<<<< your change", "======= and", ">>>>>>> their change"];
-
-/**
- * Applies the changes of both sides. Where they overlap and differ, the result has both between conflict markers.
+ * Applies the changes of both sides. Where that is not certainly right, the result has both between conflict markers.
  * @param {string} base
- * @param {string} mine
+ * @param {string} mine may still have the conflicts of an earlier merge
  * @param {string} theirs
+ * @param {Format | undefined} format undefined if the versions differ in their format
  */
-export function mergeText(base, mine, theirs) {
-    const original = splitLines(base);
-    const sides = [splitLines(mine), splitLines(theirs)];
-    const changes = sides.flatMap((lines, side) =>
-        diffLines(original, lines)
-            .flatMap(byLine)
-            .map((change) => ({ ...change, side })),
-    );
-    changes.sort((a, b) => a.fromStart - b.fromStart || a.fromEnd - b.fromEnd);
-    const lineBreak = mine.includes("\r\n") && theirs.includes("\r\n") ? "\r\n" : "\n";
-    let [merged, position] = ["", 0];
-    for (let next = 0; next < changes.length;) {
-        const region = [changes[next++]];
-        let end = region[0].fromEnd;
-        while (next < changes.length && overlaps(region, end, changes[next])) {
-            end = Math.max(end, changes[next].fromEnd);
-            region.push(changes[next++]);
-        }
-        const start = region[0].fromStart;
-        const [a, b] = sides.map((lines, side) =>
-            rewrite(
-                lines,
-                region.filter((change) => change.side === side),
-                start,
-                end,
-            ),
+export function mergeText(base, mine, theirs, format) {
+    const taken = onlyChange([base, mine, theirs]);
+    if (taken !== undefined) return taken;
+    const versions = [base, resolveAll(mine, "mine"), theirs].map(splitLines);
+    const comparable = format && !firstMarker(mine) && agree([mine, theirs].map(lineEndings));
+    const merged = comparable ? mergeLevel(versions, format, 0) : undefined;
+    const pieces = merged && !revivesLine(versions, merged) ? merged : conflict(versions);
+    const lineBreak = lineEndings(mine) === "CRLF" ? "\r\n" : "\n";
+    return pieces.map((piece) => (typeof piece === "string" ? piece : markConflict(piece, lineBreak))).join("");
+}
+
+/**
+ * The result if at most one change was made; otherwise undefined.
+ * @param {string[]} texts
+ */
+function onlyChange([base, mine, theirs]) {
+    if (mine === base) return theirs;
+    return theirs === base || theirs === mine ? mine : undefined;
+}
+
+/** @param {unknown[]} values of which undefined agrees with any */
+function agree(values) {
+    return new Set(values.filter((value) => value !== undefined)).size <= 1;
+}
+
+/**
+ * @param {Versions} versions
+ * @param {Format} format
+ * @param {number} depth
+ * @returns {Piece[]}
+ */
+function mergeLevel(versions, format, depth) {
+    if (depth > MAX_DEPTH || !agree(versions.map(indentation))) return conflict(versions);
+    const outlines = outline(versions, format);
+    let from = [0, 0, 0];
+    /** @param {number[]} to */
+    const gap = (to) =>
+        mergeBlock(
+            outlines.map((blocks, v) => ({ lines: blocks.slice(from[v], to[v]).flatMap((block) => block.lines) })),
+            format,
+            depth,
         );
-        merged += original.slice(position, start).join("");
-        merged += a !== undefined && b !== undefined && a !== b ? marked(a, b, lineBreak) : (a ?? b);
-        position = end;
+    const parts = [];
+    for (const at of anchors(outlines)) {
+        const anchor = outlines.map((blocks, v) => blocks[at[v]]);
+        parts.push(gap(at), mergeBlock(anchor, format, depth));
+        from = at.map((index) => index + 1);
     }
-    return merged + original.slice(position).join("");
+    parts.push(gap(outlines.map((blocks) => blocks.length)));
+    const pieces = parts.flat().filter((piece) => piece !== "");
+    return pieces.slice(0, -1).some(runsOn) ? conflict(versions) : pieces;
 }
 
 /**
- * Splits a replacement of N lines by N lines into one change for each line, so that a conflict in one line does not
- * make the user choose between the sides for its neighbours too.
- * @param {Change} change
- * @returns {Change[]}
+ * @param {Block[]} blocks the three versions of a block
+ * @param {Format} format
+ * @param {number} depth
+ * @returns {Piece[]}
  */
-function byLine(change) {
-    const { fromStart, fromEnd, toStart, toEnd } = change;
-    if (fromEnd - fromStart !== toEnd - toStart) return [change];
-    return Array.from({ length: fromEnd - fromStart }, (_, i) => ({
-        fromStart: fromStart + i,
-        fromEnd: fromStart + i + 1,
-        toStart: toStart + i,
-        toEnd: toStart + i + 1,
-    }));
+function mergeBlock(blocks, format, depth) {
+    const versions = blocks.map((block) => block.lines);
+    const taken = onlyChange(versions.map((lines) => lines.join("")));
+    if (taken !== undefined) return [taken];
+    const headers = blocks.map(({ lines, header }) => (header === undefined ? null : lines.slice(0, header).join("")));
+    if (headers[0] === null || !agree(headers)) return conflict(versions);
+    const children = blocks.map(({ lines, header }) => lines.slice(header));
+    return [headers[0], ...mergeLevel(children, format, depth + 1)];
 }
 
 /**
- * Changes of neighbouring lines are independent, which suits files with one setting on each line. An insertion that
- * touches another change is not, because the order of the two is unknown.
- * @param {Change[]} region
- * @param {number} end
- * @param {Change} change
+ * Returns the index of each anchor in the three versions. Anchors have the same order in all of them.
+ * @param {Block[][]} outlines
  */
-function overlaps(region, end, change) {
-    /** @param {Change} other */
-    const insertsAtEnd = (other) => other.fromStart === end && other.toEnd - other.toStart > 0 && other.fromEnd === end;
-    return change.fromStart < end || (change.fromStart === end && [...region, change].some(insertsAtEnd));
-}
-
-/**
- * One side's text for the lines `[start, end)` of the base; undefined if that side did not change them.
- * @param {string[]} lines
- * @param {Change[]} changes
- * @param {number} start
- * @param {number} end
- */
-function rewrite(lines, changes, start, end) {
-    const [first, last] = [changes[0], changes[changes.length - 1]];
-    return first && lines.slice(first.toStart - (first.fromStart - start), last.toEnd + (end - last.fromEnd)).join("");
-}
-
-/**
- * @param {string} mine
- * @param {string} theirs
- * @param {string} lineBreak
- */
-function marked(mine, theirs, lineBreak) {
-    return [MINE, mine, SEPARATOR, theirs, THEIRS]
-        .map((part) => (part === "" || part.endsWith("\n") ? part : part + lineBreak))
-        .join("");
-}
-
-/**
- * Finds the conflicts that `mergeText` has marked and the user has not resolved yet.
- * @param {string} text
- * @returns {Conflict[]}
- */
-export function findConflicts(text) {
-    /** @type {Conflict[]} */
-    const conflicts = [];
-    if (!text.includes(MINE)) return conflicts;
-    /** @type {Conflict | undefined} */
-    let open;
-    /** @type {"mine" | "theirs"} */
-    let side = "mine";
-    let offset = 0;
-    for (const [index, line] of splitLines(text).entries()) {
-        const bare = line.trimEnd();
-        if (bare === MINE && !open)
-            [open, side] = [{ start: offset, end: 0, line: index + 1, mine: "", theirs: "" }, "mine"];
-        else if (open && bare === SEPARATOR) side = "theirs";
-        else if (open && bare === THEIRS) {
-            conflicts.push({ ...open, end: offset + line.length });
-            open = undefined;
-        } else if (open) open[side] += line;
-        offset += line.length;
+function anchors(outlines) {
+    /** @type {Map<string | undefined, number[]>} the last index of a name in each version, or -1 */
+    const last = new Map();
+    for (const [v, blocks] of outlines.entries()) {
+        for (const [index, { name }] of blocks.entries()) {
+            const at = last.get(name) ?? [-1, -1, -1];
+            at[v] = index;
+            if (name !== undefined) last.set(name, at);
+        }
     }
-    return conflicts;
+    // reach[v][i] is the furthest index, in each version, of any name that precedes block i of version v.
+    const reach = outlines.map((blocks) => {
+        const rows = [[-1, -1, -1]];
+        for (const [i, { name }] of blocks.entries())
+            rows.push(rows[i].map((index, v) => Math.max(index, last.get(name)?.[v] ?? -1)));
+        return rows;
+    });
+    return [...last.values()].filter((at) =>
+        at.every((index, v) => index >= 0 && reach[v][index].every((furthest, other) => furthest < at[other])),
+    );
 }
 
 /**
- * The number of the first line that is a conflict marker; 0 if there is none.
- * @param {string} text
+ * Whether the text after a piece would become a part of its last line.
+ * @param {Piece} piece
  */
-export function firstMarker(text) {
-    const markers = [MINE, SEPARATOR, THEIRS];
-    if (!markers.some((marker) => text.includes(marker))) return 0;
-    return splitLines(text).findIndex((line) => markers.includes(line.trimEnd())) + 1;
+function runsOn(piece) {
+    const texts = typeof piece === "string" ? [piece] : [piece.mine, piece.theirs];
+    return texts.some((text) => /(?:[^\n]|\\\r?\n)$/.test(text.slice(-3)));
 }
 
 /**
- * Merges all editable fields. If both sides changed the same field other than the text, the result has this user's
- * value, and the review shows that it replaces the other.
- * @param {import("./entry.js").Content} base
- * @param {import("./entry.js").Content} mine
- * @param {import("./entry.js").Content} theirs
- * @returns {import("./entry.js").Content}
+ * Whether the merge keeps a line that one side removed or changed, because the other side moved it to another block.
+ * @param {Versions} versions
+ * @param {Piece[]} pieces
  */
-export function mergeContent(base, mine, theirs) {
-    const labels = new Map(Object.entries(theirs.labels));
-    for (const name of Object.keys(base.labels)) if (!Object.hasOwn(mine.labels, name)) labels.delete(name);
-    for (const [name, value] of Object.entries(mine.labels)) if (base.labels[name] !== value) labels.set(name, value);
-    return {
-        text: mergeText(base.text, mine.text, theirs.text),
-        format: mine.format === base.format ? theirs.format : mine.format,
-        description: mine.description === base.description ? theirs.description : mine.description,
-        labels: Object.fromEntries(labels),
-    };
+function revivesLine(versions, pieces) {
+    const certain = pieces.flatMap((piece) => (typeof piece === "string" ? splitLines(piece) : []));
+    /** @type {Map<string, number[]>} */
+    const counts = new Map();
+    for (const [v, lines] of [...versions, certain].entries()) {
+        for (const line of lines.map((text) => text.trim().replace(/,$/, "")).filter(Boolean)) {
+            const count = counts.get(line) ?? [0, 0, 0, 0];
+            count[v]++;
+            counts.set(line, count);
+        }
+    }
+    return [...counts.values()].some(
+        ([base, mine, theirs, merged]) => Math.max(mine, theirs) === base && merged > Math.min(mine, theirs),
+    );
+}
+
+/**
+ * One conflict, without the lines at its start and end on which both sides agree.
+ * @param {Versions} versions
+ * @returns {Piece[]}
+ */
+function conflict([, mine, theirs]) {
+    const shorter = Math.min(mine.length, theirs.length);
+    let [start, end] = [0, 0];
+    while (start < shorter && mine[start] === theirs[start]) start++;
+    while (start + end < shorter && mine.at(-1 - end) === theirs.at(-1 - end)) end++;
+    const [a, b] = [mine, theirs].map((lines) => lines.slice(start, lines.length - end).join(""));
+    return [
+        mine.slice(0, start).join(""),
+        a === b ? a : { mine: a, theirs: b },
+        mine.slice(mine.length - end).join(""),
+    ];
 }

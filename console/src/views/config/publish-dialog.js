@@ -5,12 +5,14 @@ import { toBase64 } from "../../core/bytes.js";
 import { count } from "../../core/format.js";
 import { route } from "../../core/router.js";
 import { openDialog } from "../../ui/dialog.js";
+import { revealed } from "../../ui/diff.js";
 import { notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
+import { findConflicts, firstMarker, resolveConflict } from "./conflicts.js";
 import { ABSENT, hasReason, headOf, loadHead, pathOf, sameContent, template, typeOf } from "./entry.js";
 import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
-import { findConflicts, firstMarker, mergeContent } from "./merge.js";
 import { guardProtection } from "./protection.js";
+import { fieldConflicts, rebase, resolveField } from "./rebase.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
 /** @typedef {import("./entry.js").Key} Key */
@@ -93,13 +95,8 @@ class Review {
      */
     async #rebase(signal) {
         const head = await loadHead(this.#namespace, this.#key, signal);
-        const { base, content } = this.#draft;
-        const moved = head.version !== base.version;
-        if (moved) this.#unmerged = this.#draft;
-        this.#setDraft({
-            base: head,
-            content: moved && head.version !== "0" ? mergeContent(base, content, head) : content,
-        });
+        if (head.version !== this.#draft.base.version) this.#unmerged = this.#draft;
+        this.#setDraft(rebase(this.#draft, head));
     }
 
     /** @param {Draft} draft */
@@ -114,6 +111,8 @@ class Review {
         const { base, content } = this.#draft;
         const marker = firstMarker(content.text);
         if (marker) throw new Error(`Resolve the conflict at line ${marker} first, here or in the editor.`);
+        const [open] = fieldConflicts(this.#draft);
+        if (open) throw new Error(`Resolve the conflict in the ${open.field} first.`);
         const { description, labels } = content;
         const draft = {
             key: this.#key,
@@ -142,7 +141,11 @@ class Review {
             const [{ version, changed }] = (
                 await guardProtection((guard) => call("config/publish", { ...guard, ...request, drafts: [draft] }))
             ).outcomes;
-            toast(changed ? `Published version ${version}.` : `Version ${version} already has this content.`);
+            toast(
+                changed
+                    ? `Published version ${version}.`
+                    : `Version ${version} already has this content, so your reason was not recorded.`,
+            );
             return { version, canary: false };
         } catch (failure) {
             if (!hasReason(failure, "VERSION_CONFLICT") && !hasReason(failure, "GRAY_ACTIVE")) throw failure;
@@ -157,8 +160,10 @@ class Review {
     #body() {
         const { base, content } = this.#draft;
         const conflicts = findConflicts(content.text);
+        const fields = fieldConflicts(this.#draft);
         const label = base.version === "0" ? "New entry" : `Changes to version ${base.version}`;
-        return html`${this.#concurrentChange(conflicts.length)}
+        return html`${this.#concurrentChange(conflicts.length + fields.length)}
+        ${fields.map((conflict) => this.#fieldConflict(conflict))}
         ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
         ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
         ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
@@ -173,7 +178,7 @@ class Review {
         if (head.version === "0")
             return notice("warning", "The entry was deleted while you were editing. Publishing creates it again.");
         const outcome = conflicts
-            ? `The changes overlap in ${count(conflicts, "place")}. Choose what to keep.`
+            ? `The changes conflict in ${count(conflicts, "place")}. Choose what to keep, or cancel and combine them in the editor.`
             : "The result below is merged from both changes.";
         const event =
             Number(head.version) < Number(base.version)
@@ -187,32 +192,23 @@ class Review {
             </div>`;
     }
 
-    /** @param {import("./merge.js").Conflict} conflict */
-    #conflict({ start, end, line, mine, theirs }) {
-        const { base, content } = this.#draft;
-        /** @type {(label: string, kept: string) => unknown} */
-        const choice = (label, kept) => {
-            const keep = () =>
-                this.#setDraft({
-                    base,
-                    content: { ...content, text: content.text.slice(0, start) + kept + content.text.slice(end) },
-                });
-            return html`<button type="button" class="small" @click=${keep}>${label}</button>`;
-        };
-        /** @type {(label: string, text: string) => unknown} */
-        const side = (label, text) =>
-            html`<div>
-                <small>${label}</small>${text ? html`<pre>${text}</pre>` : html`<p class="muted">Lines removed</p>`}
-            </div>`;
-        return html`<div class="card config-conflict" role="group" aria-label="Conflict at line ${line}">
-            <div class="card-header">
-                <h3>Conflict at line ${line}</h3>
-                <div class="row">
-                    ${choice("Keep mine", mine)}${choice("Keep theirs", theirs)}${choice("Keep both", mine + theirs)}
-                </div>
-            </div>
-            <div class="card-body grid">${side("Yours", mine)}${side("Theirs", theirs)}</div>
-        </div>`;
+    /** @param {import("./conflicts.js").Conflict} conflict */
+    #conflict(conflict) {
+        const { content } = this.#draft;
+        const sides = { mine: conflict.mine || undefined, theirs: conflict.theirs || undefined };
+        return conflictCard(`Conflict at line ${conflict.line}`, sides, ["mine", "theirs", "both"], (kept) =>
+            this.#setDraft({
+                ...this.#draft,
+                content: { ...content, text: resolveConflict(content.text, conflict, kept) },
+            }),
+        );
+    }
+
+    /** @param {ReturnType<typeof fieldConflicts>[number]} conflict */
+    #fieldConflict(conflict) {
+        return conflictCard(`Conflict in the ${conflict.field}`, conflict, ["mine", "theirs"], (kept) =>
+            this.#setDraft(resolveField(this.#draft, conflict.field, conflict[kept])),
+        );
     }
 
     #audience() {
@@ -243,4 +239,29 @@ class Review {
             </fieldset>
             ${this.#startCanary ? ruleFields() : nothing}`;
     }
+}
+
+/**
+ * @template {"mine" | "theirs" | "both"} Choice
+ * @param {string} title
+ * @param {{mine?: string, theirs?: string}} sides
+ * @param {Choice[]} choices
+ * @param {(choice: Choice) => void} keep
+ */
+function conflictCard(title, { mine, theirs }, choices, keep) {
+    /** @type {(label: string, text?: string) => unknown} */
+    const side = (label, text) =>
+        html`<div>
+            <small>${label}</small
+            >${text === undefined ? html`<p class="muted">Removed</p>` : html`<pre>${revealed(text)}</pre>`}
+        </div>`;
+    return html`<div class="card config-conflict" role="group" aria-label=${title}>
+        <div class="card-header">
+            <h3>${title}</h3>
+            <div class="row">
+                ${choices.map((choice) => html`<button type="button" class="small" @click=${() => keep(choice)}>Keep ${choice}</button>`)}
+            </div>
+        </div>
+        <div class="card-body grid">${side("Yours", mine)}${side("Theirs", theirs)}</div>
+    </div>`;
 }

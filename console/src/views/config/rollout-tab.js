@@ -6,8 +6,9 @@ import { badge, empty, errorNotice, facts, loaded, notice, time } from "../../ui
 import { pager, table } from "../../ui/table.js";
 import { changeRule, endCanary } from "./actions.js";
 import { EntryPart } from "./entry-part.js";
-import { labelLines, loadVersion, PROXY_GROUPS } from "./entry.js";
+import { loadVersion, PROXY_GROUPS } from "./entry.js";
 import { contentDiff, describeRule } from "./forms.js";
+import { labelLines } from "./labels.js";
 
 /** @typedef {Api<"ConfigReceipt">} Receipt */
 

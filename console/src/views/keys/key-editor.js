@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
+import { invisibleCharacters } from "../../core/characters.js";
 import { navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { openDialog } from "../../ui/dialog.js";
@@ -171,9 +172,9 @@ class KeyEditor extends View {
             <store-editor
                 class="key-editor"
                 label="Value"
-                format=${format === "json" ? "json" : "text"}
+                format=${format}
                 .value=${text}
-                .problems=${guard([text, format], () => (problem ? [problem] : []))}
+                .problems=${guard([text, format], () => (problem ? [problem] : format === "hex" ? [] : invisibleCharacters(text)))}
                 @change=${(/** @type {Event} */ event) => this.#attempt(() => draft.edit(inputValue(event)))}
             ></store-editor>
             ${problem ? html`<p class="pager text-error">${problem.message}</p>` : nothing}

@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { call } from "../../core/api.js";
 import { toBytes, toText } from "../../core/bytes.js";
+import { hiddenTraits } from "../../core/characters.js";
 import { size } from "../../core/format.js";
 import { ChangeWatch, LiveQuery } from "../../core/live.js";
 import { hrefWith, navigate } from "../../core/router.js";
@@ -116,11 +117,12 @@ class KeyPage extends View {
             const formats = formatsOf(value);
             const format = chooseFormat(formats, this.params.as);
             const text = toText(value);
+            const traits = text === undefined ? ["not UTF-8"] : hiddenTraits(text);
             return html`<section class="card" aria-label="Value">
                 <div class="card-header">
                     <div class="row">
                         <h2>Value</h2>
-                        <span class="muted">${size(byteLength(value))}${text === undefined ? ", not UTF-8" : ""}</span>
+                        <span class="muted">${[size(byteLength(value)), ...traits].join(" · ")}</span>
                     </div>
                     <div class="row">
                         ${text ? copyButton(text, "Copy value") : nothing}

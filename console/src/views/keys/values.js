@@ -1,5 +1,6 @@
 // Values as text, JSON or hex. A value is held in Base64, as the JSON API carries it.
 import { toBase64, toBytes, toText } from "../../core/bytes.js";
+import { lineEndings } from "../../core/characters.js";
 import { segmented } from "../../ui/parts.js";
 
 /** @typedef {"text" | "json" | "hex"} Format */
@@ -113,7 +114,8 @@ export function jsonProblem(text) {
  */
 export function indentJson(text) {
     let depth = 0;
-    const newLine = () => `\n${"  ".repeat(Math.min(depth, MAX_INDENT))}`;
+    const lineBreak = lineEndings(text) === "CRLF" ? "\r\n" : "\n";
+    const newLine = () => `${lineBreak}${"  ".repeat(Math.min(depth, MAX_INDENT))}`;
     return text.replace(JSON_TOKEN, (token) => {
         if (token.startsWith('"')) return token;
         if (token === ":") return ": ";
