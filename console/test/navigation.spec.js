@@ -31,10 +31,10 @@ test("Back and Forward restore the view, its filter and the namespace, also on a
     await page.goBack();
     await expect(page.getByRole("list", { name: "Events" })).toContainText("app/name");
     await page.goBack();
-    await expect(page).toHaveTitle("Keys · Store");
+    await expect(page).toHaveTitle(`Keys · ${namespace} · local · Store`);
     await expect(page.getByRole("searchbox")).toHaveValue("nam");
     await page.goForward();
-    await expect(page).toHaveTitle("Events · Store");
+    await expect(page).toHaveTitle(`Events · ${namespace} · local · Store`);
     await page.evaluate(() => (location.hash = "#/mistyped?%"));
     await expect(heading(page, "Page not found")).toBeVisible();
     await expectAccessible(page);

@@ -42,7 +42,7 @@ test("the overview shows a healthy cluster live, and transfers the leadership", 
     await expect(row.locator(".badge")).toHaveText("Leader");
 });
 
-test("a killed node is reported with advice, and its own console catches up after the restart", async ({
+test("killed nodes are reported, the last one shows its own data, and consoles catch up after the restart", async ({
     page,
     open,
     context,
@@ -65,12 +65,21 @@ test("a killed node is reported with advice, and its own console catches up afte
         await expect(health(survivor)).toContainText(/one more failure stops writes.*store cluster start/s);
         await expect(members(survivor).filter({ hasText: endpoint(3) })).toContainText("Unreachable");
         await expectAccessible(survivor);
-        await survivor.close();
 
         await expect(page.getByText("The node is not responding")).toBeVisible();
         await expect(heading(page, "The state of the cluster is unknown")).toBeVisible();
         await expectAccessible(page);
-        await put(namespace, "during");
+        await put(namespace, "during", "last value");
+        const drafts = [{ key: { group: "shop", name: "motd.txt" }, content: base64("last content") }];
+        await call("config/publish", { namespace: `${namespace}-b`, drafts });
+        await call("config/list", { namespace });
+
+        await cli("cluster", "kill", "2");
+        await survivor.goto(`http://${endpoint(1)}/ui/#/keys?ns=${namespace}&key=during`);
+        await expect(survivor.getByText("This node has no leader")).toBeVisible();
+        await expect(survivor.locator("store-editor")).toContainText("last value");
+        await survivor.goto(`http://${endpoint(1)}/ui/#/config?ns=${namespace}-b&entry=shop/motd.txt`);
+        await expect(survivor.locator("store-editor")).toContainText("last content");
     } finally {
         await cli("cluster", "start");
     }
@@ -83,6 +92,7 @@ test("a killed node is reported with advice, and its own console catches up afte
         "before",
     ]);
     await expect(page.getByText(/not responding|is unknown|Unreachable/)).toHaveCount(0);
+    await expect(survivor.getByText("This node has no leader")).toBeHidden();
 });
 
 test("the overview names the fault of a member", async ({ page, open }) => {

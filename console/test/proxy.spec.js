@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
     button,
+    call,
     cli,
     endpoint,
     expect,
@@ -27,7 +28,10 @@ async function allowHost(host) {
 }
 
 const test = base.extend({
-    /** The port of an nginx with the guide's `location` block, and a copy at /small/ with nginx's default size limit. */
+    /**
+     * The port of an nginx with the guide's `location` block. A copy at /small/ has nginx's default size limit. A copy at
+     * /private/ has its own users, and redirects a browser with the cookie `expired`.
+     */
     proxyPort: async ({ request }, use) => {
         const location = /```nginx\n(.*?)```/s.exec(guide)[1].replace("127.0.0.1:7400", endpoint(2));
         const port = Number(process.env.STORE_TEST_PORT) + 9;
@@ -35,6 +39,8 @@ const test = base.extend({
         const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
             (name) => `${name}_temp_path ${name};`,
         );
+        await writeFile(join(directory, "users"), "ops:{PLAIN}proxy-password\n");
+        const login = "auth_basic ops; auth_basic_user_file users; if ($cookie_expired) { return 302 /login; }";
         await writeFile(
             join(directory, "nginx.conf"),
             `daemon off; master_process off; pid nginx.pid; events {}
@@ -44,6 +50,7 @@ const test = base.extend({
                     listen 127.0.0.1:${port};
                     ${location}
                     ${location.replace("/store/", "/small/").replace(/client_max_body_size.*/, "")}
+                    ${location.replace("/store/ {", `/private/ { ${login}`)}
                 }
             }`,
         );
@@ -105,4 +112,37 @@ test("a proxy with an unlisted name or a low size limit gets an error that says 
     await signInWithToken(page, process.env.STORE_TOKEN);
     await editAndSave(page);
     await expect(page.getByRole("alert")).toContainText("A reverse proxy refused the request as too large");
+});
+
+test.describe(() => {
+    test.use({ httpCredentials: { username: "ops", password: "proxy-password" } });
+
+    test("a proxy with its own users passes the sign-in, and its expired login is reported", async ({
+        page,
+        context,
+        namespace,
+        proxyPort,
+    }) => {
+        await call("access/change-user", {
+            name: namespace,
+            create: true,
+            password: "store-password",
+            add_roles: ["reader"],
+        });
+        await put(namespace, "greeting", "hello");
+        const url = `http://127.0.0.1:${proxyPort}/private/`;
+        await page.goto(`${url}#/keys?ns=${namespace}`);
+        await page.getByLabel("User").fill(namespace);
+        await expect(page.getByText("Your login has expired")).toBeHidden();
+        await page.getByLabel("Password").fill("store-password");
+        await page.keyboard.press("Enter");
+        await expect(link(page, "greeting")).toBeVisible();
+
+        await context.addCookies([{ name: "expired", value: "1", url: `${url}api/` }]);
+        await link(page, "greeting").click();
+        await expect(link(page, "Sign in to the proxy in a new tab")).toBeVisible();
+        await context.clearCookies();
+        await expect(page.locator("store-editor")).toContainText("hello");
+        await expect(page.getByText("reverse proxy")).toBeHidden();
+    });
 });

@@ -277,3 +277,26 @@ test("a real Envoy is shown with its warning, and with the versions that it acce
     }
     await expect(page.getByText("This proxy is not connected")).toBeVisible();
 });
+
+test("windows opened from a link are signed in, and three of them do not block requests", async ({
+    page,
+    open,
+    context,
+    namespace,
+}) => {
+    await store(namespace).register("shop", "shop-1");
+    await open("services", { service: "shop" });
+    const windows = [page];
+    while (windows.length < 3) {
+        const [opened] = await Promise.all([
+            context.waitForEvent("page"),
+            link(page, "Instances").click({ modifiers: ["ControlOrMeta"] }),
+        ]);
+        await expect(link(opened, "shop-1")).toBeVisible();
+        windows.push(opened);
+    }
+    await button(page, "Drain shop-1").click();
+    await expect(page.getByRole("dialog")).toContainText(`Namespace ${namespace} · Cluster local`);
+    await button(page, "Drain").click();
+    for (const each of windows) await expect(row(each, "shop-1")).toContainText("Draining");
+});

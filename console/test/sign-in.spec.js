@@ -101,3 +101,23 @@ test("a reader signs in by token, starts in their namespace, and is offered only
     await expect(page.getByRole("group", { name: "Kind of event" }).getByRole("button")).toHaveText(["All", "Keys"]);
     expect(denied).toEqual([]);
 });
+
+test("a renewed token with another name keeps the drafts, but repeats no write", async ({ page, open, namespace }) => {
+    const { secret } = await call("access/create-token", { name: namespace, roles: ["writer"] });
+    await open("config", { entry: "shop/motd.txt", tab: "edit" }, { token: secret });
+    await setEditorText(page.locator("store-editor"), "my draft");
+    await button(page, "Review and publish").click();
+    await page.getByLabel("Reason").fill("a greeting");
+    await page.route(
+        "**/config/publish",
+        (route) => call("access/revoke-token", { name: namespace }).then(() => route.continue()),
+        { times: 1 },
+    );
+    await button(page, "Publish").click();
+    await signInWithToken(page, process.env.STORE_TOKEN);
+    await button(page.getByRole("dialog", { name: "Keep the drafts in this tab?" }), "Continue").click();
+    await expect(page.locator(".account")).toContainText("token:admin");
+    await expect(page.locator("store-editor")).toContainText("my draft");
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+    expect((await call("config/list", { namespace })).entries).toEqual([]);
+});

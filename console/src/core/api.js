@@ -8,12 +8,28 @@ const TIMEOUT_MS = 30_000;
 /** The node sends a heartbeat on an idle stream every 15 s. A stream that misses three has lost its connection. */
 const STREAM_IDLE_MS = 45_000;
 
+/** The reads that a node can also serve from its own state. */
+const LOCAL_READS =
+    /^(kv\/(get|history|list|range|search)|config\/(browse|get|history|list-schemas|search)|locks\/(describe-lock|list-locks)|lease\/list|(gateway|traffic)\/get)$/;
+
 /** The token of this tab. It is not a cookie, so the browser never attaches it to a request that another site makes. */
 export const token = new Signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
 token.subscribe((value) => (value ? sessionStorage.setItem(TOKEN_KEY, value) : sessionStorage.removeItem(TOKEN_KEY)));
 
 /** Whether the node responded to the last request. */
 export const online = new Signal(true);
+
+/** Whether a reverse proxy refused the last request, because the user must sign in to the proxy. */
+export const proxyRefused = new Signal(false);
+
+/** Whether a request without a token may use the Authorization header that the browser or a reverse proxy adds. */
+export const ambientCredential = new Signal(true);
+
+/** True while the node has no leader. Reads then return its own state, which may be old. */
+export const leaderless = new Signal(false);
+
+/** Counts the sign-ins as another user. A request of one user is never repeated as the next. */
+export const userChanges = new Signal(0);
 
 /** True from the moment that the node rejects the token until the user has signed in again. */
 export const expired = new Signal(false);
@@ -58,8 +74,17 @@ export function isDenial(failure) {
  * @returns {Promise<ApiResponse<M>>}
  */
 export async function call(method, request, options = {}) {
-    const response = await send(method, request, options, {});
-    return response.json().catch((failure) => unreachable(failure, options.signal));
+    const local = LOCAL_READS.test(method) && leaderless.value;
+    const body = local ? { ...request, read: { consistency: "READ_CONSISTENCY_SERIALIZABLE" } } : request;
+    try {
+        const response = await send(method, body, options, {});
+        return await response.json().catch((failure) => unreachable(failure, options.signal));
+    } catch (failure) {
+        const noLeader = failure instanceof ApiError && failure.reason === "NO_LEADER";
+        if (!noLeader || local || !LOCAL_READS.test(method)) throw failure;
+        leaderless.value = true;
+        return call(method, request, options);
+    }
 }
 
 /**
@@ -75,18 +100,23 @@ export async function* stream(method, request, { signal, lastEventId }) {
     const response = await send(method, request, { signal }, headers);
     const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
     const parser = new EventParser();
-    for (;;) {
-        const idle = setTimeout(() => reader.cancel(), STREAM_IDLE_MS);
-        const { value, done } = await reader
-            .read()
-            .catch((failure) => unreachable(failure, signal))
-            .finally(() => clearTimeout(idle));
-        if (done) return;
-        for (const event of parser.push(value)) {
-            signal.throwIfAborted();
-            if (event.type === "error") throw new ApiError(JSON.parse(event.data).error);
-            yield { id: event.id, message: JSON.parse(event.data) };
+    try {
+        for (;;) {
+            const idle = setTimeout(() => reader.cancel(), STREAM_IDLE_MS);
+            const { value, done } = await reader
+                .read()
+                .catch((failure) => unreachable(failure, signal))
+                .finally(() => clearTimeout(idle));
+            if (done) return;
+            for (const event of parser.push(value)) {
+                signal.throwIfAborted();
+                if (event.type === "error") throw new ApiError(JSON.parse(event.data).error);
+                yield { id: event.id, message: JSON.parse(event.data) };
+            }
         }
+    } finally {
+        // This frees the connection if the caller stops early.
+        reader.cancel().catch(() => {});
     }
 }
 
@@ -98,34 +128,56 @@ export async function* stream(method, request, { signal, lastEventId }) {
  * @returns {Promise<Response>}
  */
 async function send(method, request, options, headers) {
-    for (;;) {
+    const user = userChanges.value;
+    while (user === userChanges.value) {
         const bearer = options.token ?? token.value;
         const response = await fetchHead(new URL(method, BASE), options.signal, {
             method: "POST",
+            redirect: "manual",
             headers: {
                 "content-type": "application/json",
                 ...headers,
-                ...(bearer ? { authorization: `Bearer ${bearer}` } : {}),
+                "x-requested-with": "store-console",
+                // Authorization is left to a reverse proxy that has its own users.
+                ...(bearer || !ambientCredential.value ? { "x-store-token": bearer || "none" } : {}),
             },
             body: JSON.stringify(request),
         });
         if (response.ok) {
+            proxyRefused.value = false;
             online.value = true;
             return response;
         }
         // A response without an error object comes from a reverse proxy.
         const body = await response.json().catch(() => undefined);
-        if (!body?.error?.code && response.status === 413) {
-            const message = "A reverse proxy refused the request as too large (HTTP 413). Raise its limit to 4 MiB.";
-            throw new ApiError({ code: "INVALID_ARGUMENT", reason: "TOO_LARGE", message });
-        }
-        if (!body?.error?.code) return unreachable(`HTTP ${response.status}`, options.signal);
+        if (!body?.error?.code) return failAtProxy(response, options.signal);
+        proxyRefused.value = false;
         online.value = true;
         const error = new ApiError(body.error);
         if (error.code !== "UNAUTHENTICATED" || options.token !== undefined) throw error;
         // The request was not executed, so it is safe to repeat, even if it is a write.
         if (bearer === token.value) await signedInAgain();
     }
+    const message = "Nothing was changed, because you signed in as another user. Try again.";
+    throw new ApiError({ code: "CANCELLED", reason: "CANCELED", message });
+}
+
+/**
+ * @param {Response} response
+ * @param {AbortSignal} [signal]
+ * @returns {never}
+ */
+function failAtProxy({ status, type }, signal) {
+    signal?.throwIfAborted();
+    if (status === 413) {
+        const message = "A reverse proxy refused the request as too large (HTTP 413). Raise its limit to 4 MiB.";
+        throw new ApiError({ code: "INVALID_ARGUMENT", reason: "TOO_LARGE", message });
+    }
+    if (type !== "opaqueredirect" && status !== 401 && status !== 403) return unreachable(`HTTP ${status}`);
+    proxyRefused.value = true;
+    online.value = false;
+    const message = `A reverse proxy refused the request (${status ? `HTTP ${status}` : "a redirect"}). Sign in to the proxy in another tab, and try again.`;
+    throw new ApiError({ code: "UNAVAILABLE", reason: "UNREACHABLE", message });
 }
 
 /**
@@ -167,6 +219,7 @@ function signedInAgain() {
  */
 function unreachable(cause, signal) {
     signal?.throwIfAborted();
+    proxyRefused.value = false;
     online.value = false;
     const status = typeof cause === "string" ? ` (${cause})` : "";
     const message = `The node did not respond${status}. If you were making a change, check whether it took effect.`;

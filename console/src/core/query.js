@@ -1,4 +1,4 @@
-import { ApiError, isDenial, online } from "./api.js";
+import { ApiError, isDenial, leaderless, online } from "./api.js";
 
 const RETRY_MS = 1000;
 
@@ -22,7 +22,8 @@ export class Query {
     #running;
     #again = false;
     #timer = 0;
-    #unsubscribe = () => {};
+    /** @type {(() => void)[]} */
+    #subscriptions = [];
 
     /**
      * @param {import("lit").ReactiveElement} host
@@ -40,12 +41,15 @@ export class Query {
     }
 
     hostConnected() {
-        this.#unsubscribe = online.subscribe((reachable) => reachable && this.refresh());
+        this.#subscriptions = [
+            online.subscribe((reachable) => reachable && this.refresh()),
+            leaderless.subscribe((stale) => stale || this.refresh()),
+        ];
         this.#host.requestUpdate();
     }
 
     hostDisconnected() {
-        this.#unsubscribe();
+        for (const unsubscribe of this.#subscriptions) unsubscribe();
         this.#stop();
         this.#key = undefined;
     }

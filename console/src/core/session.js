@@ -1,5 +1,5 @@
 // The signed-in user and their permissions.
-import { call, expired, token } from "./api.js";
+import { ambientCredential, ApiError, call, expired, token, userChanges } from "./api.js";
 import { toBase64 } from "./bytes.js";
 import { Signal } from "./signal.js";
 import { discardAllDrafts } from "./unsaved.js";
@@ -13,8 +13,22 @@ export const identity = new Signal(/** @type {Api<"WhoAmIResponse"> | undefined}
 /** Reads the identity again, since an administrator can change roles and the access mode at any time. */
 export async function refreshIdentity() {
     const used = token.value;
-    const next = await call("access/who-am-i", {});
+    const next = (await ambientIdentity()) ?? (await call("access/who-am-i", {}));
     if (used === token.value || !identity.value) setIdentity(next);
+}
+
+/**
+ * Tries the credential that a reverse proxy may add. If the node does not know it, later requests tell the node to ignore
+ * it, so that the proxy's passwords do not count as failed logins.
+ */
+async function ambientIdentity() {
+    if (token.value || !ambientCredential.value) return undefined;
+    const caller = await call("access/who-am-i", {}, { token: "" }).catch((failure) => {
+        if (failure instanceof ApiError && failure.temporary) throw failure;
+        return undefined;
+    });
+    ambientCredential.value = caller !== undefined && caller.principal !== "anonymous";
+    return caller;
 }
 
 /** @param {Api<"WhoAmIResponse">} next */
@@ -24,15 +38,21 @@ function setIdentity(next) {
 }
 
 /** @param {{user: string, password: string} | {token: string}} credential */
-export async function signIn(credential) {
+export async function authenticate(credential) {
     const bearer =
         "token" in credential ? credential.token : (await call("access/login", credential, { token: "" })).token;
-    const next = await call("access/who-am-i", {}, { token: bearer });
-    // Requests that wait for the sign-in belong to the previous user, and must not run as another one.
-    const otherUser = expired.value && identity.value && identity.value.principal !== next.principal;
+    return { bearer, caller: await call("access/who-am-i", {}, { token: bearer }) };
+}
+
+/**
+ * @param {Awaited<ReturnType<typeof authenticate>>} login
+ * @param {boolean} discard whether to delete the drafts and all other data of the previous user
+ */
+export function signIn({ bearer, caller }, discard) {
     token.value = bearer;
-    if (otherUser) return clearPage();
-    setIdentity(next);
+    if (discard) return clearPage();
+    if (identity.value && identity.value.principal !== caller.principal) userChanges.value++;
+    setIdentity(caller);
     expired.value = false;
 }
 

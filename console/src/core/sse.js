@@ -2,7 +2,7 @@
 
 /**
  * An incremental parser of server-sent events (HTML standard, section 9.2.6). The browser's EventSource is not used,
- * because it cannot send an Authorization header.
+ * because it cannot send a token in a header.
  */
 export class EventParser {
     #rest = "";

@@ -1,10 +1,12 @@
 import { ApiError, isDenial, stream } from "./api.js";
+import { updates } from "./windows.js";
 
 const RETRY_MS = 1000;
+const POLL_MS = 2000;
 
 /**
- * Keeps a stream open for an element, and reconnects after a failure. The stream is closed while the tab is hidden,
- * because a browser opens only six HTTP/1.1 connections to a node for all of its tabs.
+ * Keeps a stream open for an element, and reconnects after a failure. In a window that must poll (see
+ * windows.js), it opens the stream only until the current state has arrived.
  * @template {Method} M
  */
 export class Subscription {
@@ -24,6 +26,7 @@ export class Subscription {
     /** @type {string | undefined} */
     #lastEventId;
     #running = new AbortController();
+    #unsubscribe = () => {};
 
     /**
      * @param {import("lit").ReactiveElement} host
@@ -43,12 +46,12 @@ export class Subscription {
     }
 
     hostConnected() {
-        document.addEventListener("visibilitychange", this.#restart);
+        this.#unsubscribe = updates.subscribe(this.#restart);
         this.#host.requestUpdate();
     }
 
     hostDisconnected() {
-        document.removeEventListener("visibilitychange", this.#restart);
+        this.#unsubscribe();
         this.#running.abort();
         this.#key = undefined;
     }
@@ -66,7 +69,7 @@ export class Subscription {
         this.#running = new AbortController();
         this.error = undefined;
         const request = this.#request();
-        if (request !== undefined && !document.hidden) void this.#run(request, this.#running.signal);
+        if (request !== undefined && updates.value !== "none") void this.#run(request, this.#running.signal);
     };
 
     /**
@@ -74,7 +77,9 @@ export class Subscription {
      * @param {AbortSignal} signal
      */
     async #run(request, signal) {
+        const polling = updates.value === "poll";
         let denials = 0;
+        let previous = "";
         while (!signal.aborted) {
             try {
                 let fresh = this.#lastEventId === undefined;
@@ -83,9 +88,13 @@ export class Subscription {
                     lastEventId: this.#lastEventId,
                 })) {
                     if (this.#resume) this.#lastEventId = id ?? this.#lastEventId;
-                    this.#onMessage(message, fresh);
-                    fresh = false;
                     denials = 0;
+                    const last = polling && /** @type {{complete?: boolean}} */ (message).complete !== false;
+                    // A poll that finds nothing new must not make the page load everything again.
+                    const state = fresh && last ? JSON.stringify(message) : "";
+                    if (!state || state !== previous) this.#onMessage(message, fresh);
+                    [previous, fresh] = [state, false];
+                    if (last) break;
                 }
             } catch (failure) {
                 if (signal.aborted) return;
@@ -95,7 +104,7 @@ export class Subscription {
                     return;
                 }
             }
-            await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+            await new Promise((resolve) => setTimeout(resolve, polling ? POLL_MS : RETRY_MS));
         }
     }
 

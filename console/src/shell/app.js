@@ -1,16 +1,18 @@
 import { html, nothing } from "lit";
-import { expired, online, token } from "../core/api.js";
+import { call, expired, leaderless, online, proxyRefused, token } from "../core/api.js";
 import { relativeTime } from "../core/format.js";
 import { Query } from "../core/query.js";
 import { href, navigate, route } from "../core/router.js";
 import { hasPermissions, homeNamespace, identity, refreshIdentity } from "../core/session.js";
 import { View } from "../core/view.js";
 import { empty, errorNotice, loaded, notice, pageHeader } from "../ui/parts.js";
+import "./new-tabs.js";
 import { SECTIONS } from "./sections.js";
 import "./sidebar.js";
 import "./sign-in.js";
 
 const REFRESH_MS = 10_000;
+const LEADER_CHECK_MS = 5000;
 
 /** The root element. It shows the view that the URL names, and asks the user to sign in when that is necessary. */
 class App extends View {
@@ -29,7 +31,10 @@ class App extends View {
     constructor() {
         super();
         this.signingIn = false;
-        this.observe(online, expired);
+        this.observe(online, expired, leaderless, proxyRefused);
+        new Query(this, () => (identity.value && hasPermissions()) || undefined, checkLeader, {
+            everyMs: LEADER_CHECK_MS,
+        });
         identity.subscribe(openHomeNamespace);
         setInterval(refreshTimes, REFRESH_MS);
         // A browser does not repeat a failed import, so the view needs a new page once the node is back.
@@ -49,9 +54,7 @@ class App extends View {
         return html`<a class="skip-link" href="#main" @click=${this.#skipToContent}>Skip to content</a>
             <store-sidebar @sign-in=${() => (this.signingIn = true)}></store-sidebar>
             <main id="main" tabindex="-1">
-                <div class="connection" role="status">
-                    ${online.value ? nothing : notice("warning", "The node is not responding, so this page may be out of date. Reconnecting…")}
-                </div>
+                <div class="connection" role="status">${connectionNotice()}</div>
                 ${lockedOut ? nothing : loaded({ value: caller, error: caller ? undefined : this.#identity.error }, () => this.#view())}
             </main>
             ${required || this.signingIn ? html`<store-sign-in ?optional=${!required} @close=${() => (this.signingIn = false)}></store-sign-in>` : nothing}`;
@@ -77,6 +80,27 @@ class App extends View {
             return this.#current.element;
         });
     }
+}
+
+/** A node without a leader keeps its streams open, so a page that only watches would not notice. */
+async function checkLeader() {
+    leaderless.value = !(await call("maintenance/status", {})).leader;
+}
+
+function connectionNotice() {
+    if (proxyRefused.value)
+        return notice(
+            "warning",
+            html`A reverse proxy refuses this page's requests, so it may be out of date.
+                <a href="./" target="_blank">Sign in to the proxy in a new tab</a>, and then continue here.`,
+        );
+    if (!online.value)
+        return notice("warning", "The node is not responding, so this page may be out of date. Reconnecting…");
+    if (!leaderless.value) return nothing;
+    return notice(
+        "warning",
+        "This node has no leader. The page shows the node's own data, which may be out of date, and changes will fail.",
+    );
 }
 
 /** Takes a user who has no permission in the default namespace from its overview to that of their own. */

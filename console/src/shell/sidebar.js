@@ -49,6 +49,7 @@ class Sidebar extends View {
                         "1 to 63 lowercase letters, digits and hyphens. A namespace exists as soon as it holds something.",
                     ),
                 confirm: "Open",
+                local: true,
                 submit: async (values) => String(values.get("ns")),
             });
         }

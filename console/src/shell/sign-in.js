@@ -1,7 +1,9 @@
 import { html, nothing } from "lit";
 import { expired } from "../core/api.js";
 import { Component } from "../core/element.js";
-import { identity, signIn } from "../core/session.js";
+import { authenticate, identity, signIn } from "../core/session.js";
+import { hasDrafts } from "../core/unsaved.js";
+import { openDialog } from "../ui/dialog.js";
 import { errorNotice, field, notice, segmented } from "../ui/parts.js";
 import { confirmSignOut } from "./sign-out.js";
 
@@ -45,8 +47,14 @@ class SignIn extends Component {
         this.busy = true;
         this.error = undefined;
         try {
-            await signIn(this.method === "token" ? { token: bearer.trim() } : { user: user.trim(), password });
-            this.dispatchEvent(new Event("close"));
+            const login = await authenticate(
+                this.method === "token" ? { token: bearer.trim() } : { user: user.trim(), password },
+            );
+            const discard = await shouldDiscard(login.caller.principal);
+            if (discard !== undefined) {
+                signIn(login, discard);
+                this.dispatchEvent(new Event("close"));
+            }
         } catch (failure) {
             this.error = failure;
         }
@@ -97,6 +105,30 @@ class SignIn extends Component {
             html`A token from <code>store token create</code>, or a JWT from your identity provider.`,
         );
     }
+}
+
+/**
+ * Whether to clear the tab for a user. A renewed token has a new name, so only the user knows if the drafts are theirs.
+ * @param {string} principal
+ * @returns {Promise<boolean | undefined>} undefined if the user cancelled
+ */
+async function shouldDiscard(principal) {
+    const previous = identity.value?.principal;
+    if (previous === principal) return false;
+    if (!hasDrafts()) return expired.value && previous !== undefined;
+    return openDialog({
+        title: "Keep the drafts in this tab?",
+        local: true,
+        body: () =>
+            html`<p>
+                    This tab has unsaved edits by <strong>${previous ?? "an earlier login"}</strong>. You are signing in
+                    as <strong>${principal}</strong>.
+                </p>
+                <label class="check"><input type="radio" name="drafts" value="keep" checked />Keep the drafts</label>
+                <label class="check"><input type="radio" name="drafts" value="discard" />Discard the drafts</label>`,
+        confirm: "Continue",
+        submit: async (values) => values.get("drafts") === "discard",
+    });
 }
 
 customElements.define("store-sign-in", SignIn);

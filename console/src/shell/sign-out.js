@@ -11,6 +11,7 @@ export function confirmSignOut() {
         body: () => html`<p>This tab has edits that you have not saved or published. Signing out deletes them.</p>`,
         confirm: "Discard and sign out",
         danger: true,
+        local: true,
         submit: signOut,
     });
 }

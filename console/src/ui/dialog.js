@@ -1,4 +1,7 @@
 import { html, nothing, render } from "lit";
+import { userChanges } from "../core/api.js";
+import { CLUSTER_NAME } from "../core/cluster.js";
+import { route } from "../core/router.js";
 import { errorNotice } from "./parts.js";
 
 /**
@@ -10,7 +13,11 @@ import { errorNotice } from "./parts.js";
  * @property {(values: FormData) => Promise<T>} [submit] if it throws, the dialog shows the error and keeps the input
  * @property {boolean} [danger] marks a destructive action, and puts the focus on Cancel
  * @property {boolean} [wide]
+ * @property {boolean} [local] the action affects only this tab, so the dialog names no cluster and no namespace
  */
+
+/** The views whose actions do not apply to the current namespace. */
+const CLUSTER_VIEWS = ["", "access"];
 
 let nextId = 0;
 
@@ -46,12 +53,14 @@ class FormDialog {
     open() {
         const dialog = this.#element;
         const close = () => dialog.close();
+        const unsubscribe = userChanges.subscribe(close);
         dialog.classList.toggle("wide", this.#options.wide ?? false);
         dialog.setAttribute("aria-labelledby", this.#titleId);
         // A request that is in flight cannot be taken back.
         dialog.addEventListener("cancel", (event) => this.#busy && event.preventDefault());
         dialog.addEventListener("close", () => {
             removeEventListener("hashchange", close);
+            unsubscribe();
             dialog.remove();
             this.#resolve(undefined);
         });
@@ -87,6 +96,7 @@ class FormDialog {
         </button>`;
         const form = html`<form @submit=${this.#submit}>
             <h2 id=${this.#titleId}>${title}</h2>
+            ${this.#options.local ? nothing : scope()}
             <div class="stack">${body(this.#update)}${errorNotice(this.#error)}</div>
             <div class="dialog-actions">
                 <button
@@ -102,4 +112,13 @@ class FormDialog {
         </form>`;
         render(form, this.#element);
     };
+}
+
+/** Says where an action takes effect, because the dialog covers the sidebar. */
+function scope() {
+    const { view, namespace } = route.value;
+    return html`<p class="dialog-scope">
+        ${CLUSTER_VIEWS.includes(view) ? nothing : html`Namespace <strong>${namespace}</strong> · `}Cluster
+        <strong>${CLUSTER_NAME}</strong>
+    </p>`;
 }

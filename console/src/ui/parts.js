@@ -2,6 +2,7 @@
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { ApiError } from "../core/api.js";
+import { CLUSTER_NAME } from "../core/cluster.js";
 import { relativeTime } from "../core/format.js";
 import { hrefWith, navigate, route } from "../core/router.js";
 import { icon } from "./icons.js";
@@ -14,7 +15,7 @@ import { toast } from "./toast.js";
  * @param {{title: unknown, badges?: unknown, description?: unknown, actions?: unknown, trail?: {label: string, href: string}[]}} header
  */
 export function pageHeader({ title, badges, description, actions, trail }) {
-    if (typeof title === "string") document.title = `${title} · Store`;
+    if (typeof title === "string") document.title = `${title} · ${route.value.namespace} · ${CLUSTER_NAME} · Store`;
     return html`<header class="page-header">
         <div>
             ${trail ? breadcrumbs(trail) : nothing}

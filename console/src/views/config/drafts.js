@@ -1,6 +1,5 @@
 // Unpublished edits. They are kept in the tab's session storage, so they survive navigation, a reload and a new sign-in.
 // Entries may hold secrets, so drafts are not written to local storage, which outlives the session.
-import { identity } from "../../core/session.js";
 import { DRAFT_PREFIX, storedDraftKeys, trackDrafts } from "../../core/unsaved.js";
 import { pathOf } from "./entry.js";
 
@@ -10,13 +9,20 @@ import { pathOf } from "./entry.js";
  * @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content, conflicts?: string[]}} Draft
  */
 
+// Earlier versions also had the user in the key. A tab that is reloaded after an upgrade keeps its drafts.
+for (const id of storedDraftKeys()) {
+    const draft = sessionStorage.getItem(id) ?? "";
+    sessionStorage.removeItem(id);
+    sessionStorage.setItem(id.replace(/\[".*",(?="[^"]*"\] )/, "["), draft);
+}
+
 /** @type {Map<string, Draft>} */
 const drafts = new Map(storedDraftKeys().map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]));
 trackDrafts(drafts);
 
 /** @param {string} namespace */
 function scope(namespace) {
-    return `${DRAFT_PREFIX}${JSON.stringify([identity.value?.principal, namespace])} `;
+    return `${DRAFT_PREFIX}${JSON.stringify([namespace])} `;
 }
 
 /**

@@ -116,7 +116,9 @@ function service(event) {
         drained: "is draining",
         undrained: "stopped draining",
     };
-    const reweighted = before === undefined ? "" : ` · weight ${before} → ${weight}`;
+    // The API reports the default weight as 0.
+    const [was, is] = [before || 100, weight || 100];
+    const reweighted = before === undefined || was === is ? "" : ` · weight ${was} → ${is}`;
     return { ...subject, summary: `${noun} ${verbs[action(event)] ?? "updated"}${reweighted}` };
 }
 

@@ -123,7 +123,7 @@ export class Chart extends Component {
         return {
             width: this.clientWidth,
             height: HEIGHT,
-            padding: [8, 14, 0, 0],
+            padding: [8, 22, 0, 0],
             legend: { show: false },
             cursor: { y: false, drag: { x: false, y: false } },
             scales: { y: { range: (_, __, max) => [0, max ? max * 1.15 : 1] } },

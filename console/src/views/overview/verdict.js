@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { proxyRefused } from "../../core/api.js";
 import { count } from "../../core/format.js";
 import { icon } from "../../ui/icons.js";
 import { command } from "../../ui/parts.js";
@@ -27,8 +28,9 @@ export function verdict(reports, recent) {
 
 /** The banner while the node that serves the console does not respond. An old verdict would mislead. */
 export function unknownVerdict() {
-    const advice =
-        "This node does not respond, so the values below are out of date. Open the console on another member, or query all members with this command.";
+    const advice = proxyRefused.value
+        ? "The values below are out of date until you sign in to the reverse proxy."
+        : "This node does not respond, so the values below are out of date. Open the console on another member, or query all members with this command.";
     return banner("warning", { title: "The state of the cluster is unknown", advice, command: "store status" }, []);
 }
 

@@ -22,7 +22,7 @@ public final class ConsoleModule implements ServerModule {
             routes.addBelow(ApiErrors.API_PREFIX, JsonApi.INTERFACE, new JsonApi(store, methods))
                     .addPublic(ApiErrors.API_PREFIX + "openapi.json", new OpenApiService(methods));
             if (console) {
-                ConsoleFiles.addTo(routes);
+                ConsoleFiles.addTo(routes, context.settings());
                 routes.allowOwnPages(ApiErrors.API_PREFIX);
             }
         });

@@ -18,6 +18,7 @@ import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.http.Routes;
+import dev.store.server.settings.ServerSettings;
 import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsoleFiles implements HttpService {
     private static final String PREFIX = "/ui/";
     private static final String INDEX = "index.html";
+    private static final String SETTINGS_MARK = "<!-- The node inserts its settings here. -->";
     private static final String RESOURCES = "/dev/store/server/console/web/";
 
     /** No segment begins with a dot, so a path cannot leave the directory. */
@@ -60,11 +62,23 @@ public final class ConsoleFiles implements HttpService {
     /** The compressed files by ETag, which is a hash of the content, so an entry is never stale. Guarded by itself. */
     private final Map<String, byte[]> compressed = BoundedMap.lru(MAX_COMPRESSED_FILES);
 
-    private ConsoleFiles() {}
+    /** The settings that the console shows, as HTML. A cluster's name has no character that needs escaping. */
+    private final String settingTags;
+
+    private ConsoleFiles(ServerSettings settings) {
+        settingTags = meta("cluster.name", settings.cluster().name())
+                + meta("history.keep-time", settings.history().keepTime().toMillis())
+                + meta("history.keep-revisions", settings.history().keepRevisions());
+    }
+
+    private static String meta(String name, Object value) {
+        return "<meta name=\"" + name + "\" content=\"" + value + "\" />";
+    }
 
     /** Adds the routes of the console. */
-    public static void addTo(Routes routes) {
-        routes.addBelow(PREFIX, "console", new ConsoleFiles())
+    public static void addTo(Routes routes, ServerSettings settings) {
+        routes.addBelow(PREFIX, "console", new ConsoleFiles(settings))
+                .skipLogin(path -> path.equals("/") || path.startsWith(PREFIX))
                 .allowOwnPages(PREFIX)
                 .redirectBrowsers("/", "ui/")
                 .redirect("/ui", "ui/");
@@ -90,7 +104,12 @@ public final class ConsoleFiles implements HttpService {
             return HttpErrors.response(
                     Status.Code.NOT_FOUND, "path: " + context.path() + " (expected: a file of the console)");
         }
-        SecurityHeaders.set(context, path.equals(INDEX) ? new String(content, StandardCharsets.UTF_8) : "");
+        String page = "";
+        if (path.equals(INDEX)) {
+            page = new String(content, StandardCharsets.UTF_8).replace(SETTINGS_MARK, settingTags);
+            content = page.getBytes(StandardCharsets.UTF_8);
+        }
+        SecurityHeaders.set(context, page);
         String tag = "\"" + Hashing.murmur3_128().hashBytes(content) + "\"";
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)
                 // The tag is weak, because it is the same for both encodings.

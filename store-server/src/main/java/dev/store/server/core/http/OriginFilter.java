@@ -76,8 +76,12 @@ final class OriginFilter extends SimpleDecoratingHttpService {
     private static boolean isFromBrowser(RequestHeaders headers) {
         return headers.contains(HttpHeaderNames.ORIGIN)
                 || headers.contains(FETCH_SITE)
-                || headers.get(HttpHeaderNames.USER_AGENT, "").contains("Gecko")
+                || hasBrowserAgent(headers)
                 || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !headers.contains(FETCH_MODE));
+    }
+
+    private static boolean hasBrowserAgent(RequestHeaders headers) {
+        return headers.get(HttpHeaderNames.USER_AGENT, "").contains("Gecko");
     }
 
     /** A page can forge {@code X-Forwarded-Host}, so that header is checked in addition to the host, not instead. */
@@ -87,7 +91,8 @@ final class OriginFilter extends SimpleDecoratingHttpService {
                 .findFirst()
                 .map(authority -> "host: \"" + AllowedHosts.hostOf(authority)
                         + "\" (expected: an IP address, localhost or an advertised name in requests from browsers;"
-                        + " add other names to the setting http.allowed-hosts)")
+                        + " add other names to the setting http.allowed-hosts; a program counts as a browser if it"
+                        + " sends Accept-Language, Origin or a browser's User-Agent)")
                 .orElse(null);
     }
 
@@ -96,6 +101,9 @@ final class OriginFilter extends SimpleDecoratingHttpService {
         String site = headers.get(FETCH_SITE);
         boolean foreign = site != null && !site.equals("same-origin") && !site.equals("none");
         if (origin == null) {
+            if (isApiMethod(path) && (foreign || (site == null && mayComeFromOtherPage(headers)))) {
+                return "request from a page of another or an unknown site (expected: a page of this node; other sites may not link to the JSON API)";
+            }
             return foreign && !followsLink(headers)
                     ? "Sec-Fetch-Site: " + site + " (expected: same-origin; other sites may only link to this node)"
                     : null;
@@ -118,7 +126,23 @@ final class OriginFilter extends SimpleDecoratingHttpService {
                 || ("same-origin".equals(headers.get(FETCH_SITE)) && hosts.allows(page));
     }
 
-    /** Whether the user opens the URL in a window. The linking page cannot read the response, and a GET changes nothing. */
+    /** A GET of a method can have an effect: a subscriber with an id appears in the rollout status. */
+    private static boolean isApiMethod(String path) {
+        return path.startsWith(ApiErrors.API_PREFIX) && path.indexOf('/', ApiErrors.API_PREFIX.length()) >= 0;
+    }
+
+    /**
+     * Over plain HTTP, browsers send {@code Sec-Fetch-Site} only to loopback. Only {@code Referer} then tells a page's own
+     * {@code EventSource} from another site's link or image. Those always have the browser's {@code User-Agent}.
+     */
+    private boolean mayComeFromOtherPage(RequestHeaders headers) {
+        Matcher page = WEB_ORIGIN.matcher(headers.get(HttpHeaderNames.REFERER, ""));
+        return headers.method() == HttpMethod.GET
+                && hasBrowserAgent(headers)
+                && !(page.lookingAt() && (hosts.lists(page.group(1)) || isOwn(page.group(1), headers)));
+    }
+
+    /** Whether the user opens the URL in a window. The linking page cannot read the response. */
     private static boolean followsLink(RequestHeaders headers) {
         return headers.method() == HttpMethod.GET && "document".equals(headers.get(FETCH_DESTINATION));
     }

@@ -16,6 +16,7 @@ import dev.store.raft.access.RequiredPermission;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The routing table of an HTTP server. It also applies what all routes share: the request limit, Basic authentication,
@@ -28,6 +29,7 @@ public final class Routes {
     private final List<String> paths = new ArrayList<>();
     private final List<String> ownPagePrefixes = new ArrayList<>();
     private final RequestAdmission admission;
+    private Predicate<String> withoutLogin = path -> false;
 
     Routes(ServerBuilder server, AdapterCalls calls, RequestAdmission admission) {
         this.admission = admission;
@@ -96,6 +98,12 @@ public final class Routes {
         return this;
     }
 
+    /** Ignores Basic credentials on public paths, where they may be those of a reverse proxy. */
+    public Routes skipLogin(Predicate<String> publicPaths) {
+        withoutLogin = withoutLogin.or(publicPaths);
+        return this;
+    }
+
     /** Redirects a path to a relative location. */
     public Routes redirect(String path, String location) {
         server.service("exact:" + path, (context, request) -> redirectTo(location));
@@ -141,8 +149,13 @@ public final class Routes {
         } catch (StoreException e) {
             return ApiErrors.refusal(context, e);
         }
+        return TokenHeader.keepProxyLogin(request, authenticate(service, context, TokenHeader.apply(context, request)));
+    }
+
+    private HttpResponse authenticate(HttpService service, ServiceRequestContext context, HttpRequest request)
+            throws Exception {
         String credentials = BasicAuthenticator.credentials(request);
-        if (credentials == null) {
+        if (credentials == null || withoutLogin.test(context.path())) {
             return PermissionChecks.requireCheck(calls, context, service.serve(context, request));
         }
         return HttpResponse.of(logins.logIn(context, request, credentials)

@@ -26,6 +26,7 @@ class ConsoleFilesTest extends OneNode {
 
     @Test
     void thePageAndItsLibrariesNeedNoCredential() throws IOException {
+
         TestAccessControl.enforce(node());
 
         String page = send(node(), "GET /ui/", LOCAL);
@@ -73,6 +74,39 @@ class ConsoleFilesTest extends OneNode {
             """)
     void onlyProgramsAndTheNodesOwnPagesMayCallTheApi(String status, String host, String header) throws IOException {
         assertThat(send(node(), WHO_AM_I, "Host: " + host, header)).startsWith(status);
+    }
+
+    /** The request is malformed, so 400 shows that it has passed the filter. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            403 | Sec-Fetch-Site: cross-site | Sec-Fetch-Dest: document
+            403 | Sec-Fetch-Site: same-site  | Sec-Fetch-Dest: document
+            403 | User-Agent: Gecko          | Referer: http://other.test/
+            403 | User-Agent: Gecko          | Accept: text/event-stream
+            400 | User-Agent: Gecko          | Referer: http://localhost/ui/
+            400 | User-Agent: Gecko          | Sec-Fetch-Site: none
+            400 | User-Agent: curl/8         | Accept-Language: en
+            """)
+    void otherSitesCannotLinkToAStream(String status, String first, String second) throws IOException {
+        assertThat(send(node(), "GET /api/v1/config/subscribe?request=x", LOCAL, first, second))
+                .startsWith(status);
+    }
+
+    @Test
+    void theBasicCredentialOfAProxyIsIgnoredWhereTheClientAsksForIt() throws IOException {
+        TestAccessControl.enforce(node());
+        String proxy = "Authorization: Basic b3BzOnByb3h5";
+        String wrong = "X-Store-Token: mistyped";
+
+        assertThat(send(node(), "GET /ui/", LOCAL, proxy)).startsWith("200");
+        assertThat(send(node(), WHO_AM_I, LOCAL, proxy)).startsWith("401");
+        assertThat(send(node(), WHO_AM_I, LOCAL, proxy, "X-Store-Token: none"))
+                .startsWith("200")
+                .contains("anonymous");
+        assertThat(send(node(), WHO_AM_I, LOCAL, wrong)).startsWith("401");
+        assertThat(send(node(), WHO_AM_I, LOCAL, proxy, wrong, "X-Requested-With: store-console"))
+                .startsWith("403")
+                .contains("UNAUTHENTICATED");
     }
 
     @Test
