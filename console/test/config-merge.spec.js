@@ -103,6 +103,7 @@ test("changes that depend on each other are a conflict, and each choice restores
         "new parent": ["toml", "x = 1\ny = 1\n", "x = 1\ny = 2\n", "[a]\nx = 1\ny = 1\n"],
         "new indentation": ["yaml", "a:\n    x:\n", "a:\n    x:\n    y: 1\n", "a:\n  x:\n"],
         "same new key": ["properties", "a=1\nb=1\n", "x=1\na=1\nb=1\n", "a=1\nb=1\n x : 2\n"],
+        "same new item": ["yaml", "- a\n", "- n: 1\n  id: x\n- a\n", "- a\n- n: 2\n  id: x\n"],
         "removed and moved": ["yaml", "a:\n  x: 1\nb:\n", "a:\nb:\n", "a:\nb:\n  x: 1\n"],
         "new line endings": ["yaml", "a: 1\n", "a: 1\nb: 1\n", "a: 1\r\n"],
         "no last line break": ["yaml", "a: 1\n", "a: 2", "a: 1\nb: 1\n"],

@@ -122,7 +122,10 @@ test("history compares any two versions, rolls back, and restores a deleted entr
     await expect(page.getByRole("row", { name: /Version 4/ })).toContainText("Rollback to 1");
     expect(await stored()).toBe("max: 1\n");
 
+    await publish('a: "${shop/limits.yaml:max}"', "", { key: { group: "app", name: "uses.yaml" } });
+    await publish('a: "$${shop/limits.yaml}"', "", { key: { group: "app", name: "escaped.yaml" } });
     await button(page, "Delete").click();
+    await expect(page.getByRole("dialog")).toContainText("Placeholders in app/uses.yaml refer to this entry");
     await confirm(page, "Delete", "unused");
     await expect(page.getByRole("row", { name: /Version 5/ })).toContainText("Deletion");
     await expect(stored()).rejects.toThrow("CONFIG_NOT_FOUND");
@@ -170,12 +173,16 @@ test("a canary release reaches a real subscriber, and is aborted or promoted", a
         await confirm(page, "Promote", "no errors");
         await expect(row).toContainText(/Version 3\s*Up to date/);
         expect(await stored()).toBe("max: 3\n");
+        await link(page, "History").click();
+        await expect(page.getByRole("table", { name: "Versions" })).toContainText(
+            /try it.*Rule changed:\s+another zone.*Promoted:\s+no errors\s*token:admin.*Aborted:\s+errors/s,
+        );
     } finally {
         subscriber.kill();
     }
 });
 
-test("a reader of one group finds hostile text as text, and is offered no change", async ({
+test("a reader of one prefix finds hostile text as text, and is offered no change", async ({
     page,
     open,
     namespace,
@@ -188,7 +195,7 @@ test("a reader of one group finds hostile text as text, and is offered no change
         namespace,
         kind: "ACCESS_KIND_CONFIGURATION",
         actions: ["ACCESS_ACTION_READ"],
-        names: { prefix: base64("shop/") },
+        names: { prefix: base64("shop/lim") },
     };
     await call("access/change-role", { name: namespace, create: true, add_grants: [grant] });
     await open("config", {}, { token: await tokenFor(namespace) });
@@ -261,7 +268,7 @@ test("removing the protection of a service needs a confirmation", async ({ page,
 });
 
 test("a conflict keeps the chosen bytes, labels and reason", async ({ page, open, namespace, publish }) => {
-    const details = (owner) => ({ type: "CONFIG_TYPE_TEXT", labels: { owner, "a=b": " c " } });
+    const details = (owner) => ({ type: "CONFIG_TYPE_TEXT", labels: { owner, note: " c=d " } });
     await publish("pw-one", "", details("nobody"));
     await open("config", { entry, tab: "edit" });
     await setEditorText(page.locator("store-editor"), "pw\u00a0two");

@@ -2,6 +2,7 @@ import {
     base64,
     button,
     call,
+    consulPut,
     expect,
     expectAccessible,
     HOSTILE,
@@ -83,6 +84,7 @@ test("an edit that conflicts loses neither value, and the history restores a del
     expect(text((await kv.get(HOSTILE)).value)).toBe("theirs");
     await expectAccessible(page);
     await button(page, "Overwrite with my value").click();
+    await expect(page.getByRole("region", { name: "Value" })).toContainText("mine");
     await button(page, "Delete").click();
     expect(await kv.get(HOSTILE)).toMatchObject({ value: base64("mine"), lease_id: lease });
     await button(page, "Delete key").click();
@@ -235,4 +237,34 @@ test("pasted text keeps its bytes, and line endings are shown and switched", asy
     await button(page, "Save").click();
     await expect(page.getByText("Saved run.sh")).toBeVisible();
     expect(text((await kv.get("run.sh")).value)).toBe("a\r\nb\r\nc");
+});
+
+test("Consul's and etcd's locks are shown, and a deletion says what it affects", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    const dialog = page.getByRole("dialog");
+    const session = JSON.parse(await consulPut(namespace, "session/create", "{}")).ID;
+    await consulPut(namespace, `kv/pg/leader?acquire=${session}&flags=42`, "db-1");
+    for (const lease_id of [await kv.grant(), await kv.grant()])
+        await kv.put(`pg/job/${BigInt(lease_id).toString(16)}`, "", { lease_id });
+    await open("locks", { tab: "keys" });
+    await expect(page.locator("tbody tr")).toHaveText([/pg\/job\s+etcd\s+\d+\s+1/, /pg\/leader\s+Consul/]);
+    await link(page, "pg/leader").click();
+    await expect(page.locator(".facts")).toContainText(new RegExp(`${session}.*Consul flags\\s*42`, "s"));
+
+    await link(page, "pg/").click();
+    await expect(page.getByRole("table").getByRole("link")).toHaveText(["job/", "leader"]);
+    await expect(page.getByText("3 keys")).toBeVisible();
+    await button(page, "Delete prefix").click();
+    await expect(dialog).toContainText(/3 keys.*breaks 2 locks/s);
+    await button(dialog, "Cancel").click();
+
+    await link(page, "leader").click();
+    await button(page, "Delete").click();
+    await expect(dialog).toContainText(/breaks 1 lock.*for up to 60 min/s);
+    await kv.put("pg/leader", "db-2");
+    await button(dialog, "Delete key").click();
+    await expect(dialog).toContainText(/db-2.*Nothing was deleted/s);
+    await button(dialog, "Delete key").click();
+    await expect(dialog).toBeHidden();
+    expect((await call("kv/list", { namespace, prefix: base64("pg/leader") })).keys).toEqual([]);
 });

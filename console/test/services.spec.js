@@ -111,6 +111,11 @@ test("a failing instance is found, drained, weighted and deregistered", async ({
     await expect(dialog).toContainText("75% of the total weight");
     await button(dialog, "Set weight").click();
     await expect.poll(services.instances).toMatchObject([{ draining: false }, { weight: 300 }]);
+    await expect(page.getByText("300, set by an operator")).toBeVisible();
+    await button(page, "Weight shop-2").click();
+    await dialog.getByRole("checkbox").check();
+    await button(dialog, "Set weight").click();
+    await expect(page.locator(".facts")).toContainText(/Weight\s*100\s/);
 
     await button(page, "Deregister shop-2").click();
     await expect(dialog).toContainText("shop keeps 1 available instance");
@@ -299,4 +304,76 @@ test("windows opened from a link are signed in, and three of them do not block r
     await expect(page.getByRole("dialog")).toContainText(`Namespace ${namespace} · Cluster local`);
     await button(page, "Drain").click();
     for (const each of windows) await expect(row(each, "shop-1")).toContainText("Draining");
+});
+
+test("a service is found by its address, and its draining host is explained and undrained", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const services = store(namespace);
+    await services.register("shop", "8080", { node: "Rack-1", address: "127.0.0.7" });
+    await services.register("cart", "8080", { node: "Rack-1", address: "127.0.0.8" });
+    const maintenance = { ports: [], draining: true, metadata: { "consul-maintenance-reason": HOSTILE } };
+    await services.register("/nodes", "node", { node: "rack-1", ...maintenance });
+    await services.register("/nodes", "node", { node: "spare", ports: [] });
+    await open("services");
+    await page.getByRole("searchbox").fill("127.0.0.7:8080");
+    await expect(page.locator("tbody tr")).toHaveText([/shop/]);
+    await link(page, "Hosts").click();
+    await expect(page.locator("tbody tr")).toHaveText([/rack-1.*Draining.*onerror.*cart\s+shop/s, /spare/]);
+    await link(page, "rack-1").click();
+    await expect(row(page, "Node draining")).toHaveCount(2);
+    await expectAccessible(page);
+    await button(page, "Undrain node").click();
+    await button(page, "Undrain").click();
+    await expect(page.getByText("The node is draining")).toBeHidden();
+    expect(await services.instances()).toMatchObject([{ draining: false }]);
+    await button(row(page, "shop"), "Drain 8080").click();
+    await expect(page.getByRole("dialog")).toContainText("shop has no other available instance");
+});
+
+test("a role with prefix grants sees its own counts, services and hosts, without a denial", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const services = store(namespace);
+    await services.register("shop", "shop-1", { checks: [{ name: "disk", reported: {} }] });
+    await services.register("bank", "bank-1", { node: "vault" });
+    await call("discovery/update-instance", {
+        namespace,
+        ref: { service: "shop", node: "host", id: "shop-1" },
+        weight: 5,
+    });
+    for (const [name, port] of Object.entries({ shop: 8080, bank: 8081 })) {
+        await services.publish(
+            `gateway: ${name}\nlisteners: [{port: ${port}}]\nhosts: [{names: ["*"], routes: [{response: {status: 404}}]}]`,
+            { group: "store.gateway", name },
+        );
+    }
+    const add_grants = [
+        ["SERVICES", "prefix", "shop"],
+        ["CONFIGURATION", "prefix", "store.gateway/shop"],
+        ["LOCKS", "prefix", "shop/"],
+        ["LOCKS", "key", "job"],
+    ].map(([kind, match, name]) => ({
+        namespace,
+        kind: `ACCESS_KIND_${kind}`,
+        actions: ["ACCESS_ACTION_READ"],
+        names: { [match]: base64(name) },
+    }));
+    await call("access/change-role", { name: namespace, create: true, add_grants });
+    const denied = [];
+    page.on("response", (response) => response.status() === 403 && denied.push(response.url()));
+    await open("", {}, { token: await tokenFor(namespace) });
+    await expect(page.locator(".tile .figure")).toHaveText(["1", "1", "1", "0"]);
+    await expect(page.getByText("weight 100 → 5")).toBeVisible();
+    await page.locator(".tile").first().click();
+    await expect(page.locator("tbody tr")).toHaveText([/shop/]);
+    await link(page, "Hosts").click();
+    await expect(page.locator("tbody tr")).toHaveText([/host.*Critical/s]);
+    await link(page, "Gateways").click();
+    await expect(page.locator("tbody tr")).toHaveText([/shop.*8080/s]);
+    expect(denied).toEqual([]);
 });

@@ -11,6 +11,7 @@ const PROCESSOR = "payments/processor.json";
 /** `docs` names the variant that the manual shows. The overview comes last, so that its charts have the most data. */
 const SHOTS = [
     { name: "services", view: "services" },
+    { name: "hosts", view: "services", params: { tab: "hosts" } },
     { name: "service", view: "services", params: { service: "payments" } },
     { name: "traffic", view: "services", params: { service: "payments", tab: "traffic" }, docs: "wide" },
     {

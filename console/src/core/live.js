@@ -22,7 +22,7 @@ export class LiveQuery extends Query {
      * @param {import("lit").ReactiveElement} host
      * @param {() => A | undefined} args
      * @param {(args: A, signal: AbortSignal) => Promise<T>} load
-     * @param {{keep?: boolean}} [options]
+     * @param {{everyMs?: number, keep?: boolean}} [options]
      */
     constructor(host, args, load, options) {
         const pace = new Pace(() => this.refresh());

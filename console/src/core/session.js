@@ -89,6 +89,29 @@ export function can(action, kind, namespace, name) {
     );
 }
 
+/**
+ * Whether the user may read all names with a prefix. Listing more would be denied, and written to the audit log.
+ * @param {Kind} kind one whose names are ASCII
+ * @param {string} namespace
+ * @param {string} prefix
+ */
+export function canReadAll(kind, namespace, prefix) {
+    return can("read", kind, namespace, prefix) && can("read", kind, namespace, `${prefix}\uffff`);
+}
+
+/**
+ * The names and prefixes to which the user is restricted; empty if the user may read all names, or none.
+ * @param {Kind} kind
+ * @param {string} namespace
+ */
+export function readableScopes(kind, namespace) {
+    if (canReadAll(kind, namespace, "")) return [];
+    const scopes = (identity.value?.grants ?? [])
+        .filter((grant) => grant.kind === `ACCESS_KIND_${kind.toUpperCase()}`)
+        .map(({ names }) => atob(names?.prefix ?? names?.key ?? names?.span?.start ?? ""));
+    return [...new Set(scopes)].filter((scope) => scope && can("read", kind, namespace, scope)).sort();
+}
+
 /** Whether the user may do anything at all. */
 export function hasPermissions() {
     return identity.value?.mode !== "ACCESS_MODE_ENFORCE" || identity.value.grants.length > 0;

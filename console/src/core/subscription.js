@@ -1,4 +1,5 @@
 import { ApiError, isDenial, stream } from "./api.js";
+import { identity } from "./session.js";
 import { updates } from "./windows.js";
 
 const RETRY_MS = 1000;
@@ -57,7 +58,8 @@ export class Subscription {
     }
 
     hostUpdate() {
-        const key = JSON.stringify(this.#request());
+        // The node filters a stream by the permissions that the user had when it was opened.
+        const key = JSON.stringify([this.#request(), identity.value?.mode, identity.value?.grants]);
         if (key === this.#key || !this.#host.isConnected) return;
         this.#key = key;
         this.#lastEventId = undefined;

@@ -28,11 +28,11 @@ function announce() {
     decide();
 }
 
-channel.onmessage = ({ data }) => {
+channel.addEventListener("message", ({ data }) => {
     if (data.visible) newer.add(data.id);
     else newer.delete(data.id);
     decide();
-};
+});
 document.addEventListener("visibilitychange", announce);
 addEventListener("focus", announce);
 addEventListener("pagehide", () => channel.postMessage({ id, visible: false }));

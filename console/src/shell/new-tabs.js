@@ -21,7 +21,7 @@ function offer({ type, target, ctrlKey, metaKey, shiftKey }) {
     setTimeout(() => offered.delete(url), OFFER_MS);
 }
 
-channel.onmessage = ({ data }) => {
+channel.addEventListener("message", ({ data }) => {
     if (!data.token) {
         if (token.value && offered.delete(data.url)) channel.postMessage({ url: data.url, token: token.value });
     } else if (asking && !token.value && data.url === openedAt) {
@@ -32,7 +32,7 @@ channel.onmessage = ({ data }) => {
             () => {},
         );
     }
-};
+});
 for (const type of /** @type {const} */ (["click", "auxclick", "contextmenu"])) addEventListener(type, offer);
 if (asking) channel.postMessage({ url: openedAt });
 setTimeout(() => (asking = false), OFFER_MS);

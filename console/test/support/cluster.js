@@ -49,3 +49,16 @@ export function text(encoded) {
 export function put(namespace, key, value = "") {
     return call("kv/put", { namespace, put: { key: base64(key), value: base64(value) } });
 }
+
+/** Sends a PUT to Consul's API as the administrator, and returns the body of the response. */
+export async function consulPut(namespace, path, body) {
+    const url = new URL(`http://${endpoint()}/v1/${path}`);
+    url.searchParams.set("ns", namespace);
+    const response = await fetch(url, {
+        method: "PUT",
+        headers: { "x-consul-token": process.env.STORE_TOKEN, connection: "close" },
+        body,
+    });
+    if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
+    return response.text();
+}

@@ -2,7 +2,7 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { href, navigate } from "../../core/router.js";
-import { identity, signIn } from "../../core/session.js";
+import { authenticate, identity, signIn } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { field, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
@@ -107,7 +107,7 @@ export function setPassword(name) {
         submit: async (values) => {
             const password = newPassword(values);
             await call("access/change-user", { name, password });
-            if (name === identity.value?.principal) await signIn({ user: name, password });
+            if (name === identity.value?.principal) signIn(await authenticate({ user: name, password }), false);
             toast(`Set the password of ${name}.`);
         },
     });
@@ -140,7 +140,7 @@ export function changeOwnPassword(user) {
                 { user, password: String(values.get("current")), new_password: password },
                 { token: "" },
             );
-            await signIn({ user, password });
+            signIn(await authenticate({ user, password }), false);
             toast("Changed your password.");
         },
     });

@@ -2,10 +2,11 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { count } from "../../core/format.js";
+import { canReadAll } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
-import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
+import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS, searchContents } from "./entry.js";
 import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
 import { guardProtection } from "./protection.js";
 
@@ -64,7 +65,7 @@ export async function rollBack(target, version) {
  * @param {string} version the newest version
  */
 export async function deleteEntry(target, version) {
-    const { receipts } = await call("config/receipts", target);
+    const [{ receipts }, references] = await Promise.all([call("config/receipts", target), referenceWarning(target)]);
     const affected = PROXY_GROUPS.includes(target.key.group)
         ? "Proxies and clients stop applying it at once, which can interrupt traffic."
         : `It has ${count(receipts.length, "subscriber")} with an id. Every subscriber loses its values at once.`;
@@ -74,6 +75,7 @@ export async function deleteEntry(target, version) {
         danger: true,
         body: () =>
             html`<p>${affected}</p>
+                ${references}
                 <p class="muted">The history stays, so you can restore a version later.</p>
                 ${reasonFields()}`,
         submit: async (values) => {
@@ -85,6 +87,26 @@ export async function deleteEntry(target, version) {
             return true;
         },
     });
+}
+
+/**
+ * Names the entries whose placeholders refer to an entry.
+ * @param {Target} target
+ */
+async function referenceWarning({ namespace, key }) {
+    // A placeholder follows an odd number of dollar signs.
+    const pattern = String.raw`(^|[^$])(\$\$)*\$\{\Q${pathOf(key)}\E[:}]`;
+    const { matches, more } = await searchContents({ namespace, pattern, regex: true }, 1000);
+    const paths = [...new Set(matches.map((match) => pathOf(match.key)))].filter((path) => path !== pathOf(key));
+    const names = paths.slice(0, 10).join(", ") + (more || paths.length > 10 ? " and others" : "");
+    return [
+        paths.length
+            ? notice("warning", `Placeholders in ${names} refer to this entry. Reads that resolve them will fail.`)
+            : nothing,
+        canReadAll("configuration", namespace, "")
+            ? nothing
+            : html`<p class="muted">Entries that you may not read were not checked for placeholders.</p>`,
+    ];
 }
 
 /**

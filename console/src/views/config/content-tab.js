@@ -82,6 +82,7 @@ class ContentTab extends EntryPart {
      */
     #content(entry, text) {
         const format = formatOf(entry.type);
+        const promotion = entry.canary_steps.find(({ action }) => action === "ACTION_PROMOTED");
         const traits = [FORMATS[format], size(entry.size_bytes), ...hiddenTraits(text)];
         const labels = labelLines(entry.labels).map((label) => html`<span class="tag">${label}</span> `);
         return html`<div class="card card-body stack config-facts">
@@ -90,6 +91,13 @@ class ContentTab extends EntryPart {
                     ["Published", time(entry.published_at_ms)],
                     ["Author", authorOf(entry)],
                     ["Reason", entry.comment || "–"],
+                    [
+                        "Promoted",
+                        promotion &&
+                            html`<bdi>${promotion.comment || "–"}</bdi><br /><small
+                                    >${authorOf(promotion)} · ${time(promotion.at_ms)}</small
+                                >`,
+                    ],
                     ["Labels", labels.length ? labels : undefined],
                 ])}
             </div>

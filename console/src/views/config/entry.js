@@ -146,6 +146,23 @@ export async function loadHead(namespace, key, signal) {
 }
 
 /**
+ * Searches the entries that the user may read, until it has at least `lines` matches.
+ * @param {ApiRequest<"config/search">} request
+ * @param {number} lines
+ * @param {AbortSignal} [signal]
+ */
+export async function searchContents(request, lines, signal) {
+    /** @type {Api<"ConfigMatch">[]} */
+    const matches = [];
+    for (let next = request; ;) {
+        const page = await call("config/search", { ...next, readable_only: true }, { signal });
+        matches.push(...page.matches);
+        if (!page.more || matches.length >= lines) return { matches, more: page.more };
+        next = { ...request, after: page.last, after_line: page.last_line };
+    }
+}
+
+/**
  * @param {unknown} failure
  * @param {string} reason
  */

@@ -10,6 +10,13 @@ import { contentDiff } from "./forms.js";
 
 /** @typedef {Api<"ConfigEntry">} Version */
 
+const STEPS = {
+    ACTION_UNSPECIFIED: "Changed",
+    ACTION_RULE_CHANGED: "Rule changed",
+    ACTION_PROMOTED: "Promoted",
+    ACTION_ABORTED: "Aborted",
+};
+
 /** The versions of an entry, and the diff of the two that the URL names. */
 class HistoryTab extends EntryPart {
     static properties = { olderPages: { state: true } };
@@ -115,10 +122,7 @@ class HistoryTab extends EntryPart {
                 {
                     label: "Reason",
                     class: "wide",
-                    cell: (entry) =>
-                        html`<bdi>${entry.comment || "–"}</bdi><br /><small
-                                >${authorOf(entry)} · ${time(entry.published_at_ms)}</small
-                            >`,
+                    cell: reasons,
                 },
                 { label: "Actions", class: "actions", hideLabel: true, cell: (entry) => this.#actions(entry) },
             ],
@@ -163,6 +167,24 @@ class HistoryTab extends EntryPart {
                 >Changes</a
             >`;
     }
+}
+
+/**
+ * The reason of a version, and those of the later steps of its canary release.
+ * @param {Version} entry
+ */
+function reasons(entry) {
+    const steps = [
+        { ...entry, label: entry.cause === "CONFIG_CAUSE_GRAY" ? "Canary started" : "", at_ms: entry.published_at_ms },
+        ...entry.canary_steps.map((step) => ({ ...step, label: STEPS[step.action] })),
+    ];
+    return steps.map(
+        (step) =>
+            html`<div>
+                ${step.label ? html`<strong>${step.label}:</strong>` : nothing} <bdi>${step.comment || "–"}</bdi
+                ><br /><small>${authorOf(step)} · ${time(step.at_ms)}</small>
+            </div>`,
+    );
 }
 
 customElements.define("store-config-history", HistoryTab);

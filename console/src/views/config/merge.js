@@ -58,6 +58,7 @@ function agree(values) {
 function mergeLevel(versions, format, depth) {
     if (depth > MAX_DEPTH || !agree(versions.map(indentation))) return conflict(versions);
     const outlines = outline(versions, format);
+    if (mayAddSameItem(outlines)) return conflict(versions);
     let from = [0, 0, 0];
     /** @param {number[]} to */
     const gap = (to) =>
@@ -117,6 +118,22 @@ function anchors(outlines) {
     return [...last.values()].filter((at) =>
         at.every((index, v) => index >= 0 && reach[v][index].every((furthest, other) => furthest < at[other])),
     );
+}
+
+/**
+ * Whether both sides put the same new line into different items, which may then be two versions of one new item.
+ * @param {Block[][]} outlines
+ */
+function mayAddSameItem(outlines) {
+    const [base, mine, theirs] = outlines.map(
+        (blocks) =>
+            new Map(
+                blocks
+                    .filter(({ item }) => item)
+                    .flatMap(({ lines, name }) => lines.map((line) => [line.trim(), name])),
+            ),
+    );
+    return [...mine].some(([line, name]) => !base.has(line) && theirs.has(line) && theirs.get(line) !== name);
 }
 
 /**

@@ -7,6 +7,7 @@
  * @typedef {object} Block
  * @property {string[]} lines
  * @property {string} [name] identifies the block among its siblings; absent for comments and blank lines
+ * @property {boolean} [item] a list item or document, whose name is only a guess
  * @property {number} [header] the number of lines before its children; absent if it must be merged as a whole
  */
 
@@ -55,7 +56,7 @@ function documents(lines) {
         if (index > first && DOCUMENT.test(line)) parts.push([]);
         parts[parts.length - 1].push(line);
     }
-    return parts.map((part) => ({ lines: part, name: part.join("") }));
+    return parts.map((part) => ({ lines: part, name: part.join(""), item: true }));
 }
 
 /** @param {string[]} lines */
@@ -120,7 +121,7 @@ function setting(lines, format, alone) {
     if (format === "json" && alone && (first === "{" || first === "[")) return { lines, name: first, header: 1 };
     const key = KEY.exec(first)?.slice(1).join("").replace(INDEX, "");
     const name = key ?? (lines.find((line) => /[\p{L}\d]/u.test(line)) ?? first).trim().replace(/,$/, "");
-    return { lines, name, header: HEADER.test(first) ? 1 : undefined };
+    return { lines, name, header: HEADER.test(first) ? 1 : undefined, item: key === undefined && !HEADER.test(first) };
 }
 
 /** Tracks whether the lines so far end inside brackets, an XML element, a multi-line string or a continued line. */

@@ -3,15 +3,15 @@ import { call } from "../../core/api.js";
 import { toText } from "../../core/bytes.js";
 import { shellQuote } from "../../core/format.js";
 import { Query } from "../../core/query.js";
+import { canReadAll } from "../../core/session.js";
 import { empty, loaded, notice, time } from "../../ui/parts.js";
 import { EntryPart } from "./entry-part.js";
-import { hasReason } from "./entry.js";
 
 /** The schemas that an entry must satisfy: that of its group, and its own. */
 class SchemaTab extends EntryPart {
     #schemas = new Query(
         this,
-        () => this.target,
+        () => (this.#readable ? this.target : undefined),
         async ({ namespace, key }, signal) => {
             const { schemas } = await call("config/list-schemas", { namespace, group: key.group }, { signal });
             return schemas.filter((schema) => schema.name === "" || schema.name === key.name);
@@ -19,8 +19,12 @@ class SchemaTab extends EntryPart {
         { everyMs: 5000 },
     );
 
+    get #readable() {
+        return canReadAll("configuration", this.namespace, `${this.key.group}/`);
+    }
+
     render() {
-        if (hasReason(this.#schemas.error, "PERMISSION_DENIED")) {
+        if (!this.#readable) {
             return notice("info", `Showing schemas needs read permission on the whole group ${this.key.group}.`);
         }
         return loaded(this.#schemas, (schemas) => (schemas.length ? schemas.map(schemaCard) : this.#none()));

@@ -90,7 +90,7 @@ const NODES = "/nodes";
 /** @param {ChangeEvent} event */
 function instanceOf(event) {
     const { node = "", id = "" } = event.instance ?? {};
-    if (event.name === NODES) return { name: node || id, noun: "Node", link: link(event, "services", {}) };
+    if (event.name === NODES) return { name: node || id, noun: "Node", link: link(event, "services", { host: node }) };
     const exists = event.action !== "EVENT_ACTION_DELETED";
     return {
         noun: `Instance ${id}`,

@@ -94,7 +94,7 @@ class KeyBrowser extends View {
 
     #header() {
         const prefix = this.#prefix;
-        const total = Number(this.#count.value?.count ?? 0);
+        const total = this.#count.value ?? 0;
         const remove = async () => {
             if (await deletePrefix(this.namespace, prefix)) navigate(prefixHref(directoryOf(prefix.slice(0, -1))));
         };

@@ -1,21 +1,58 @@
 // The dialogs that delete a key or a prefix.
 import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
-import { count, number } from "../../core/format.js";
+import { HISTORY } from "../../core/cluster.js";
+import { count, duration, number } from "../../core/format.js";
 import { openDialog } from "../../ui/dialog.js";
-import { errorNotice } from "../../ui/parts.js";
+import { errorNotice, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
+import {
+    COMPANION,
+    companionsToDelete,
+    isCompanion,
+    loadKey,
+    lockWarning,
+    scanKeys,
+    SCANNED_KEYS,
+} from "./key-locks.js";
 import { keyName, shortKey } from "./names.js";
-import { entryOf } from "./parts.js";
+import { author, entryOf, valueDiff } from "./parts.js";
 
 const SAMPLE_KEYS = 5;
+
+/**
+ * Counts the keys of a prefix. Consul's companion keys are left out, unless there are too many keys to search for them.
+ * @param {string} namespace
+ * @param {string} prefix
+ * @param {AbortSignal} signal
+ */
+export async function countKeys(namespace, prefix, signal) {
+    let total = Number((await countStored(namespace, prefix, signal)).count);
+    if (total > SCANNED_KEYS) return total;
+    const request = { namespace, prefix: btoa(prefix), text: btoa(COMPANION), case_sensitive: true, start: "" };
+    do {
+        const page = await call("kv/search", request, { signal });
+        total -= page.keys.length;
+        request.start = page.next_start;
+    } while (request.start);
+    return Math.max(0, total);
+}
+
+/** How long a deleted value can be restored. */
+function retention() {
+    const { keepMs, keepRevisions } = HISTORY;
+    const limits = [keepMs ? duration(keepMs) : "", keepRevisions ? count(keepRevisions, "revision") : ""].filter(
+        Boolean,
+    );
+    return `${limits.length ? `for up to ${limits.join(" or ")}, ` : ""}until the history is compacted`;
+}
 
 /**
  * @param {string} namespace
  * @param {string} prefix
  * @param {AbortSignal} [signal]
  */
-export async function countKeys(namespace, prefix, signal) {
+async function countStored(namespace, prefix, signal) {
     const range = { keys: { prefix: btoa(prefix) }, count_only: true };
     return /** @type {Api<"RangeResult">} */ ((await call("kv/range", { namespace, range }, { signal })).result);
 }
@@ -35,20 +72,36 @@ export function keySample(keys, total) {
 }
 
 /**
+ * Deletes a key if it is still as the user saw it. If it was written meanwhile, the dialog shows the change and asks again.
  * @param {string} namespace
  * @param {string} key
+ * @param {Awaited<ReturnType<typeof loadKey>>} shown
  * @returns {Promise<boolean | undefined>} true if the key was deleted
  */
-export function deleteKey(namespace, key) {
+export function deleteKey(namespace, key, shown) {
+    let seen = shown;
     return openDialog({
         title: "Delete this key?",
         danger: true,
         confirm: "Delete key",
         body: () =>
             html`<p>This deletes ${keyName(key)} from the namespace <strong>${namespace}</strong>, and no other key.</p>
-                <p class="muted">You can restore it from its history until the history is compacted.</p>`,
-        submit: async () => {
-            await call("kv/delete", { namespace, delete: { keys: { key: btoa(key) } } });
+                ${lockWarning(seen.lock ? [seen.lock] : [])}
+                ${seen === shown ? nothing : html`${valueDiff("The change", shown.entry?.value ?? "", seen.entry?.value ?? "")}<label class="check"><input type="checkbox" name="force" />Delete it even if it changes again</label>`}
+                <p class="muted">You can restore it ${retention()}.</p>`,
+        submit: async (values) => {
+            // Acquiring a lock writes the key too, so this also detects a new holder.
+            const compares = values.has("force")
+                ? []
+                : [{ keys: { key: btoa(key) }, mod_revision: seen.entry?.mod_revision ?? "0" }];
+            const then = [key, ...companionsToDelete(key, Boolean(seen.session) || values.has("force"))].map(
+                (name) => ({ delete: { keys: { key: btoa(name) } } }),
+            );
+            if (!(await call("kv/txn", { namespace, txn: { compares, then } })).result?.succeeded) {
+                seen = await loadKey(namespace, key);
+                if (seen.entry)
+                    throw new Error(`Nothing was deleted, because ${author(seen.entry)} has just written this key.`);
+            }
             toast(`Deleted ${shortKey(key)}.`);
             return true;
         },
@@ -56,7 +109,7 @@ export function deleteKey(namespace, key) {
 }
 
 /**
- * Counts the keys of a prefix, and deletes them after a confirmation. If keys were created after the count, it asks once
+ * Counts the keys of a prefix, and deletes them after a confirmation. If keys were written after the count, it asks once
  * more. The second confirmation includes new keys, so that a prefix with a steady writer can be deleted at all.
  * @param {string} namespace
  * @param {string} prefix
@@ -83,9 +136,10 @@ export async function deletePrefix(namespace, prefix) {
                     This deletes <strong>${count(seen.total, "key")}</strong> under ${keyName(prefix)} from the
                     namespace <strong>${namespace}</strong>.
                 </p>
-                ${keySample(seen.keys, seen.total)}
+                ${keySample(seen.keys, seen.total)} ${lockWarning(seen.locks)}
+                ${seen.partial ? notice("info", `Only the first ${number(SCANNED_KEYS)} keys were checked for Consul and etcd locks.`) : nothing}
                 <p class="muted" role="status">
-                    ${progress || "Deleted keys can be restored only one by one, until the history is compacted."}
+                    ${progress || `Deleted keys can be restored only one by one, ${retention()}.`}
                 </p>`;
         },
         submit: async () => {
@@ -97,10 +151,10 @@ export async function deletePrefix(namespace, prefix) {
                 seen = await survey(namespace, prefix);
                 guarded = false;
                 throw new Error(
-                    "Nothing was deleted, because keys were added after the count. Confirm again to delete all keys, including any that are still added.",
+                    "Nothing was deleted, because keys were written after the count. Confirm again to delete all keys, including any that are still written.",
                 );
             }
-            toast(`Deleted ${count(deleted, "key")}.`);
+            toast(`Deleted ${count(Math.max(0, deleted - seen.companions), "key")}.`);
             return true;
         },
     });
@@ -111,26 +165,31 @@ export async function deletePrefix(namespace, prefix) {
  * @param {string} prefix
  */
 async function survey(namespace, prefix) {
-    const range = { keys: { prefix: btoa(prefix) }, keys_only: true, with_count: true, limit: String(SAMPLE_KEYS) };
-    const result = /** @type {Api<"RangeResult">} */ ((await call("kv/range", { namespace, range })).result);
+    const stored = await countStored(namespace, prefix);
+    const { keys, locks, next } = await scanKeys({ namespace, prefix });
+    const listed = keys.filter((key) => !isCompanion(key));
+    const companions = keys.length - listed.length;
     return {
-        total: Number(result.count),
-        revision: result.revision,
-        keys: result.entries.map((entry) => atob(entry.key)),
+        total: Number(stored.count) - companions,
+        revision: stored.revision,
+        keys: listed,
+        companions,
+        locks,
+        partial: Boolean(next),
     };
 }
 
 /**
  * @param {string} namespace
  * @param {string} prefix
- * @param {string | undefined} countedAt if a key was created after this revision, nothing is deleted
+ * @param {string | undefined} countedAt if a key was written after this revision, nothing is deleted
  * @param {(deleted: number) => void} onBatch
  * @returns {Promise<number | undefined>} the number of deleted keys; undefined if there is a newer key
  */
 async function deleteAll(namespace, prefix, countedAt, onBatch) {
     const keys = { prefix: btoa(prefix) };
     /** @type {Sparse<Api<"Compare">>[]} */
-    const compares = countedAt ? [{ keys, operator: "OPERATOR_LESS_OR_EQUAL", create_revision: countedAt }] : [];
+    const compares = countedAt ? [{ keys, operator: "OPERATOR_LESS_OR_EQUAL", mod_revision: countedAt }] : [];
     try {
         const { result } = await call("kv/txn", { namespace, txn: { compares, then: [{ delete: { keys } }] } });
         return result?.succeeded ? Number(result.results[0].delete?.deleted) : undefined;

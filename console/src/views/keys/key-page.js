@@ -1,9 +1,8 @@
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
-import { call } from "../../core/api.js";
 import { toBytes, toText } from "../../core/bytes.js";
 import { hiddenTraits } from "../../core/characters.js";
-import { size } from "../../core/format.js";
+import { printable, size } from "../../core/format.js";
 import { ChangeWatch, LiveQuery } from "../../core/live.js";
 import { hrefWith, navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
@@ -13,6 +12,7 @@ import { copyButton, empty, facts, loaded, pageHeader, tabs, time } from "../../
 import { deleteKey } from "./deletion.js";
 import "./key-editor.js";
 import "./key-history.js";
+import { loadKey } from "./key-locks.js";
 import { changeLease } from "./lease-dialogs.js";
 import { directoryOf, keyBytes, keyHref, keyText, parseKey, prefixHref, shortKey, trailTo } from "./names.js";
 import { author, leaseLink } from "./parts.js";
@@ -21,11 +21,12 @@ import { byteLength, chooseFormat, display, formatButtons, formatsOf } from "./v
 /** One key: its value, its editor or its history. */
 class KeyPage extends View {
     #key = parseKey(this.params.key);
-    #target = { namespace: this.namespace, key: btoa(this.#key) };
+    /** It also polls, because the expiry of a Consul session causes no event for its keys. */
     #current = new LiveQuery(
         this,
-        () => this.#target,
-        (request, signal) => call("kv/get", request, { signal }),
+        () => this.namespace,
+        (namespace, signal) => loadKey(namespace, this.#key, signal),
+        { everyMs: 15_000 },
     );
 
     constructor() {
@@ -71,7 +72,8 @@ class KeyPage extends View {
 
     #actions() {
         const remove = async () => {
-            if (await deleteKey(this.namespace, this.#key)) this.#current.refresh();
+            const seen = this.#current.value;
+            if (seen && (await deleteKey(this.namespace, this.#key, seen))) this.#current.refresh();
         };
         return html`<button class="danger" @click=${remove}>${icon("trash")}Delete</button>
             <a class="button primary" href=${keyHref(this.#key, { edit: true, as: this.params.as })}
@@ -86,6 +88,7 @@ class KeyPage extends View {
             ${leased ? "Change lease" : "Attach lease"}
         </button>`;
         const name = keyText(this.#key);
+        const { flags, session, lock } = this.#current.value ?? {};
         return html`<section class="card card-body stack key-facts" aria-label="Metadata">
             ${facts([
                 ["Modified", time(entry.modified_at_ms)],
@@ -99,6 +102,14 @@ class KeyPage extends View {
                         ${leased ? leaseLink(entry.lease_id) : "None"} ${this.#writable ? change : nothing}
                     </div>`,
                 ],
+                [
+                    "Locked by",
+                    lock &&
+                        session &&
+                        html`Consul session <code>${printable(session)}</code>, lease ${leaseLink(lock.lease)}`,
+                ],
+                ["Consul flags", flags],
+                ["etcd lock", lock?.api === "etcd" ? `Holds or waits for ${shortKey(lock.name)}` : undefined],
             ])}
             ${
                 name === shortKey(this.#key)

@@ -6,6 +6,7 @@ import { openDialog } from "../../ui/dialog.js";
 import { field, inputValue, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { keySample } from "./deletion.js";
+import { lockOf, lockWarning } from "./key-locks.js";
 import { keyName, parseKey, shortKey } from "./names.js";
 
 const UNITS_MS = { seconds: 1000, minutes: 60_000, hours: 3_600_000, days: 86_400_000 };
@@ -159,6 +160,7 @@ export function revokeLease(namespace, leaseId, { keys, total }) {
                     Clients can no longer renew it.
                 </p>
                 ${keySample(keys ?? [], total - others)}
+                ${lockWarning((keys ?? []).flatMap((key) => lockOf(key, leaseId) ?? []))}
                 ${others > 0 ? notice("warning", `It also ends the ${count(others, "service registration or lock request", "service registrations or lock requests")} on this lease.`) : nothing}`,
         submit: async () => {
             await call("lease/revoke", { namespace, lease_id: leaseId });

@@ -1,5 +1,6 @@
 // Loads one page of the tree, the flat list or a search, as the rows of a table.
 import { call } from "../../core/api.js";
+import { isCompanion } from "./key-locks.js";
 import { entryOf } from "./parts.js";
 
 const PAGE_ROWS = 50;
@@ -40,16 +41,19 @@ async function level(selection, depth, signal) {
     const limit = depth === 0 ? PAGE_ROWS : NESTED_ROWS;
     const request = { namespace, prefix: btoa(prefix), start: btoa(start), delimiter: btoa(flat ? "" : "/"), limit };
     const page = await call("kv/list", request, { signal });
-    const directories = page.common_prefixes.map(atob).map(async (name) => {
-        /** @type {Row} */
-        const row = { kind: "directory", name, hidden: prefix.length, depth, open: expanded.includes(name) };
-        if (!row.open) return [row];
-        const { rows, next } = await level({ ...selection, prefix: name, start: "" }, depth + 1, signal);
-        /** @type {Row[]} */
-        const more = next ? [{ kind: "more", name, hidden: prefix.length, depth: depth + 1 }] : [];
-        return [row, ...rows, ...more];
-    });
-    const keys = page.keys.map((summary) => keyRow(summary, prefix.length, depth));
+    const directories = page.common_prefixes
+        .map(atob)
+        .filter((name) => !isCompanion(name))
+        .map(async (name) => {
+            /** @type {Row} */
+            const row = { kind: "directory", name, hidden: prefix.length, depth, open: expanded.includes(name) };
+            if (!row.open) return [row];
+            const { rows, next } = await level({ ...selection, prefix: name, start: "" }, depth + 1, signal);
+            /** @type {Row[]} */
+            const more = next ? [{ kind: "more", name, hidden: prefix.length, depth: depth + 1 }] : [];
+            return [row, ...rows, ...more];
+        });
+    const keys = page.keys.filter(isListed).map((summary) => keyRow(summary, prefix.length, depth));
     return { rows: [...(await Promise.all(directories)).flat(), ...keys], next: atob(page.next_start) };
 }
 
@@ -71,7 +75,7 @@ async function search({ namespace, prefix, start, text }, signal) {
             limit: PAGE_ROWS - rows.length,
         };
         const page = await call("kv/search", request, { signal });
-        rows.push(...page.keys.map((summary) => keyRow(summary, 0, 0)));
+        rows.push(...page.keys.filter(isListed).map((summary) => keyRow(summary, 0, 0)));
         examined += Number(page.examined);
         next = page.next_start;
     } while (next && rows.length < PAGE_ROWS && examined < SEARCHED_KEYS);
@@ -86,4 +90,9 @@ async function search({ namespace, prefix, start, text }, signal) {
  */
 function keyRow(summary, hidden, depth) {
     return { kind: "key", name: atob(entryOf(summary).key), hidden, depth, summary };
+}
+
+/** @param {Api<"KeySummary">} summary */
+function isListed(summary) {
+    return !isCompanion(atob(entryOf(summary).key));
 }

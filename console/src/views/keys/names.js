@@ -4,7 +4,7 @@ import { html } from "lit";
 import { toBase64, toText } from "../../core/bytes.js";
 import { href } from "../../core/router.js";
 
-const MAX_KEY_BYTES = 4096;
+export const MAX_KEY_BYTES = 4096;
 const MAX_TRAIL_STEPS = 8;
 
 /** A run of bytes that may be one UTF-8 character. */

@@ -2,6 +2,7 @@ import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { loadStyles } from "../../core/element.js";
 import { View } from "../../core/view.js";
+import "./key-lock-list.js";
 import "./lock-list.js";
 import "./lock-page.js";
 
@@ -12,7 +13,8 @@ export default class LocksView extends View {
     #lock = this.params.lock;
 
     render() {
-        const { lock } = this.params;
+        const { lock, tab } = this.params;
+        if (tab === "keys") return html`<store-key-lock-list class="stack"></store-key-lock-list>`;
         return lock
             ? keyed(lock, html`<store-lock-page class="stack"></store-lock-page>`)
             : html`<store-lock-list class="stack"></store-lock-list>`;

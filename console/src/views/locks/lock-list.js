@@ -3,11 +3,11 @@ import { call } from "../../core/api.js";
 import { number, shellQuote } from "../../core/format.js";
 import { ChangeWatch, LiveQuery } from "../../core/live.js";
 import { href } from "../../core/router.js";
-import { identity } from "../../core/session.js";
+import { canReadAll, readableScopes } from "../../core/session.js";
 import { View } from "../../core/view.js";
 import { badge, empty, loaded, notice, pageHeader, searchField, time } from "../../ui/parts.js";
 import { cursorPager, table } from "../../ui/table.js";
-import { permitsInUse, typeBadge, valueText } from "./parts.js";
+import { permitsInUse, sectionTabs, typeBadge, valueText } from "./parts.js";
 
 const PAGE_LOCKS = 50;
 const PREFIX = /^[\w.:@/-]{0,128}$/;
@@ -79,23 +79,17 @@ class LockList extends View {
 
     /** @param {string} prefix */
     #mayList(prefix) {
-        return this.can("read", "locks", prefix) && this.can("read", "locks", `${prefix}\uffff`);
+        return canReadAll("locks", this.namespace, prefix);
     }
 
-    /** The names and prefixes to which the user is restricted; empty if the user may read all locks, or none. */
     #scopes() {
-        if (this.#mayList("")) return [];
-        const scopes = (identity.value?.grants ?? [])
-            .filter((grant) => grant.kind === "ACCESS_KIND_LOCKS")
-            .map(({ names }) => atob(names?.prefix ?? names?.key ?? names?.span?.start ?? ""));
-        return [...new Set(scopes)]
-            .filter((scope) => scope && PREFIX.test(scope) && this.can("read", "locks", scope))
-            .sort();
+        return readableScopes("locks", this.namespace).filter((scope) => PREFIX.test(scope));
     }
 
     render() {
         const description = "The locks, semaphores and elections that clients hold now.";
-        return html`${pageHeader({ title: "Locks and elections", description })} ${this.#restriction()}
+        return html`${pageHeader({ title: "Locks and elections", description })} ${sectionTabs("")}
+            ${this.#restriction()}
             <section class="card" aria-label="Listing">
                 <div class="card-header">${searchField("Filter by name prefix", "q", { start: undefined })}</div>
                 ${this.#listing()}
@@ -137,8 +131,7 @@ class LockList extends View {
         if (this.params.start) return empty({ icon: "lock", title: "No more locks" });
         if (this.#prefix) return empty({ icon: "search", title: "No held lock has this prefix" });
         const title = "No locks are held";
-        const text =
-            "A lock is listed while a client holds it. The locks of etcd and Consul clients are listed under Keys.";
+        const text = "A lock is listed while a client holds it.";
         if (!this.can("write", "locks")) return empty({ icon: "lock", title, text });
         const namespace = this.namespace === "default" ? "" : ` -n ${shellQuote(this.namespace)}`;
         return empty({

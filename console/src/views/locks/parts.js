@@ -2,8 +2,10 @@
 import { html, nothing } from "lit";
 import { toBytes, toText } from "../../core/bytes.js";
 import { count, number, printable } from "../../core/format.js";
+import { href, route } from "../../core/router.js";
+import { can } from "../../core/session.js";
 import { icon } from "../../ui/icons.js";
-import { badge } from "../../ui/parts.js";
+import { badge, tabs } from "../../ui/parts.js";
 
 /** @typedef {{label: string, icon: import("../../ui/icons.js").IconName, holders: string, waiters: string}} LockType */
 
@@ -53,4 +55,13 @@ export function valueText(value) {
  */
 export function origin({ principal, from_address }) {
     return printable(principal || "anonymous") + (from_address ? ` from ${from_address}` : "");
+}
+
+/** @param {"" | "keys"} current */
+export function sectionTabs(current) {
+    if (!can("read", "keys", route.value.namespace)) return nothing;
+    return tabs("Kinds of locks", [
+        { label: "Store", href: href("locks"), current: current === "" },
+        { label: "Consul and etcd", href: href("locks", { tab: "keys" }), current: current === "keys" },
+    ]);
 }

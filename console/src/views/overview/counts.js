@@ -3,6 +3,7 @@ import { call } from "../../core/api.js";
 import { count, number } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
+import { canReadAll, readableScopes } from "../../core/session.js";
 import { icon } from "../../ui/icons.js";
 
 /** @typedef {"services" | "configuration" | "locks"} Kind */
@@ -39,12 +40,12 @@ export class Counts {
             host.can("read", kind) ? { namespace: host.namespace, read } : undefined;
         this.#queries = {
             services: new Query(host, args("services"), (request, signal) =>
-                call("discovery/list-services", request, { signal }),
+                call("discovery/list-services", { ...request, readable_only: true }, { signal }),
             ),
             configuration: new Query(host, args("configuration"), (request, signal) =>
-                call("config/list", request, { signal }),
+                call("config/browse", { ...request, limit: 1 }, { signal }),
             ),
-            locks: new Query(host, args("locks"), (request, signal) => call("locks/list-locks", request, { signal })),
+            locks: new Query(host, args("locks"), ({ namespace }, signal) => readableLocks(namespace, signal)),
         };
     }
 
@@ -105,25 +106,45 @@ export class Counts {
 
     #entries() {
         const { value, error } = this.#queries.configuration;
-        const groups = new Set(value?.entries.map((entry) => entry.key?.group)).size;
+        const entries = value?.groups.reduce((sum, group) => sum + group.entries, 0) ?? 0;
         return tile(
             { label: "Configuration entries", icon: "file", link: href("config"), error },
-            value && [value.entries.length, value.more, value.more ? "More than one page" : count(groups, "group")],
+            value && [entries, value.more_groups, count(value.groups.length, "group")],
         );
     }
 
     #locks() {
         const { value, error } = this.#queries.locks;
-        const waiters = value?.locks.reduce((sum, lock) => sum + lock.waiter_count, 0) ?? 0;
+        const waiters = [...(value?.waiters.values() ?? [])].reduce((sum, waiting) => sum + waiting, 0) ?? 0;
         return tile(
             { label: "Locks and elections", icon: "lock", link: href("locks"), error },
-            value && [value.locks.length, value.more, count(waiters, "waiter")],
+            value && [value.waiters.size, value.more, count(waiters, "waiter")],
         );
     }
 }
 
 /**
- * A tile is a link even if its number could not be loaded, as for a role that may read only some names.
+ * The number of waiters of each held lock that the user may read.
+ * @param {string} namespace
+ * @param {AbortSignal} signal
+ */
+async function readableLocks(namespace, signal) {
+    const found = { waiters: /** @type {Map<string, number>} */ (new Map()), more: false };
+    for (const scope of canReadAll("locks", namespace, "") ? [""] : readableScopes("locks", namespace)) {
+        if (canReadAll("locks", namespace, scope)) {
+            const { locks, more } = await call("locks/list-locks", { namespace, read, prefix: scope }, { signal });
+            for (const lock of locks) found.waiters.set(lock.name, lock.waiter_count);
+            found.more ||= more;
+        } else {
+            const lock = await call("locks/describe-lock", { namespace, read, name: scope }, { signal });
+            if (lock.holder_count) found.waiters.set(scope, lock.waiter_count);
+        }
+    }
+    return found;
+}
+
+/**
+ * A tile is a link even if its number could not be loaded.
  * @param {{label: string, icon: import("../../ui/icons.js").IconName, tone?: string, link: string, error?: Error}} tile
  * @param {[total: number, more: boolean, detail: string] | undefined} figures
  */

@@ -3,12 +3,15 @@ import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { count, printable } from "../../core/format.js";
 import { href, navigate, route } from "../../core/router.js";
+import { can } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { icon } from "../../ui/icons.js";
 import { field, inputValue, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { addressOf, weightOf } from "./describe.js";
 import { isAvailable } from "./health.js";
+import { DRAIN_REASON } from "./hosts.js";
+import { NODES } from "./registry.js";
 
 /** @typedef {import("./registry.js").Registered} Registered */
 
@@ -18,10 +21,11 @@ import { isAvailable } from "./health.js";
  */
 
 const MAX_WEIGHT = 6_553_500;
+const UNDRAINED = { draining: false, metadata_removed: [DRAIN_REASON] };
 
 /**
  * @param {Registered} state
- * @param {Registered[]} instances all instances of the service
+ * @param {Registered[]} instances includes all instances of the service
  * @param {boolean} [compact] for a row of a table
  */
 export function instanceActions(state, instances, compact = false) {
@@ -30,7 +34,10 @@ export function instanceActions(state, instances, compact = false) {
         const open = () =>
             action(
                 state,
-                instances.filter((other) => other !== state && isAvailable(other)),
+                instances.filter(
+                    (other) =>
+                        other !== state && other.instance.service === state.instance.service && isAvailable(other),
+                ),
             );
         const classes = `${compact ? "small" : ""} ${action === deregister ? "danger" : ""}`;
         return html`<button class=${classes} title=${label} aria-label="${label} ${state.instance.id}" @click=${open}>
@@ -72,7 +79,7 @@ function remainder(state, others) {
 
 /**
  * @param {Api<"Instance">} instance
- * @param {{draining?: boolean, weight?: number}} changes
+ * @param {ApiRequest<"discovery/update-instance">} changes
  * @param {string} result
  */
 async function update(instance, changes, result) {
@@ -86,7 +93,10 @@ function drain(state, others) {
     return openDialog({
         title: `Drain ${printable(instance.id)}?`,
         body: () =>
-            html`<p>${location(instance)} stays registered, but gets no new requests until you undrain it.</p>
+            html`<p>
+                    ${location(instance)} stays registered, but gets no new requests until you undrain it, even if it
+                    restarts, or is removed and returns within 24 hours.
+                </p>
                 ${remainder(state, others)}`,
         confirm: "Drain",
         danger: true,
@@ -102,12 +112,12 @@ function undrain({ instance, node }) {
             html`<p>${location(instance)} gets requests again while it is healthy.</p>
                 ${node?.instance?.draining ? notice("warning", "Its node is draining too, and must be undrained separately.") : nothing}`,
         confirm: "Undrain",
-        submit: () => update(instance, { draining: false }, "was undrained"),
+        submit: () => update(instance, UNDRAINED, "was undrained"),
     });
 }
 
 /** @type {Action} */
-function setWeight({ instance }, others) {
+function setWeight({ instance, override }, others) {
     const rest = others.reduce((sum, other) => sum + weightOf(other.instance), 0);
     let weight = weightOf(instance);
     return openDialog({
@@ -122,7 +132,7 @@ function setWeight({ instance }, others) {
                 weight >= 1
                     ? `${Number(((100 * weight) / (weight + rest)).toPrecision(3))}% of the total weight, beside ${count(others.length, "other available instance")}.`
                     : "The smallest weight is 1. To stop all requests, drain the instance.";
-            return field(
+            const input = field(
                 "Weight",
                 html`<input
                     type="number"
@@ -134,9 +144,18 @@ function setWeight({ instance }, others) {
                 />`,
                 hint,
             );
+            const reset = html`<label class="check"
+                ><input type="checkbox" name="reset" />Use the application's own weight instead</label
+            >`;
+            return html`${input}
+                <p class="muted">This weight replaces the application's own, also after a restart.</p>
+                ${override?.weight ? reset : nothing}`;
         },
         confirm: "Set weight",
-        submit: () => update(instance, { weight }, `now has the weight ${weight}`),
+        submit: (values) =>
+            values.has("reset")
+                ? update(instance, { reset_weight: true }, "has its own weight again")
+                : update(instance, { weight }, `now has the weight ${weight}`),
     });
 }
 
@@ -163,14 +182,48 @@ function deregister(state, others) {
     });
 }
 
+/**
+ * Says why a host is draining, and offers to end that.
+ * @param {Api<"InstanceState"> | undefined} record
+ */
+export function hostDrainNotice(record) {
+    const host = record?.instance;
+    if (!host?.draining) return nothing;
+    const reason = host.metadata[DRAIN_REASON]
+        ? html`Reason: <bdi>${host.metadata[DRAIN_REASON]}</bdi>`
+        : "No reason was given.";
+    const open = () =>
+        openDialog({
+            title: `Undrain the node ${printable(host.node)}?`,
+            body: () =>
+                html`<p>
+                        Its healthy instances of all services get requests again, except those that were drained
+                        themselves.
+                    </p>
+                    <p class="muted">${reason}</p>`,
+            confirm: "Undrain",
+            submit: async () => {
+                await call("discovery/update-instance", { ...requestFor(host), ...UNDRAINED });
+                toast(`${printable(host.node)} was undrained.`);
+            },
+        });
+    return notice(
+        "warning",
+        html`<div class="row between">
+            <span><strong>The node is draining.</strong> ${reason}</span>
+            ${can("write", "services", route.value.namespace, NODES) ? html`<button class="small" @click=${open}>Undrain node</button>` : nothing}
+        </div>`,
+    );
+}
+
 /** @param {string} service */
 export function deleteService(service) {
     return openDialog({
         title: `Delete ${service}?`,
         body: () =>
             html`<p>
-                The service has no instances. This removes its name, and its settings for protection and load balancing.
-                A traffic policy is not deleted.
+                The service has no instances. This removes its name, its settings for protection and load balancing, and
+                the drains and weights of its former instances. A traffic policy is not deleted.
             </p>`,
         confirm: "Delete",
         danger: true,

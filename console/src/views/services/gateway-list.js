@@ -8,15 +8,26 @@ import { loaded, pageHeader } from "../../ui/parts.js";
 import { hostName, listenerName } from "./describe.js";
 import { stateBadge } from "./health.js";
 import { emptyCard, filteredTable, inNamespace, sectionTabs, tags } from "./parts.js";
-import { GATEWAY, mayAccess, refreshOnPublication } from "./policies.js";
+import { GATEWAY, mayAccess, readableGateways, refreshOnPublication } from "./policies.js";
 
-/** The gateways of the namespace. */
+/**
+ * @param {{namespace: string}} request
+ * @param {AbortSignal} signal
+ */
+async function loadGateways({ namespace }, signal) {
+    const names =
+        readableGateways() === "all"
+            ? [""]
+            : (await call("config/browse", { namespace, group: GATEWAY }, { signal })).entries.map(
+                  ({ entry }) => entry?.key?.name,
+              );
+    const pages = await Promise.all(names.map((gateway) => call("gateway/get", { namespace, gateway }, { signal })));
+    return { gateways: pages.flatMap((page) => page.gateways) };
+}
+
+/** The gateways of the namespace that the user may read. */
 class GatewayList extends View {
-    #gateways = new Query(
-        this,
-        () => ({ namespace: this.namespace }),
-        (request, signal) => call("gateway/get", request, { signal }),
-    );
+    #gateways = new Query(this, () => ({ namespace: this.namespace }), loadGateways);
 
     constructor() {
         super();

@@ -21,7 +21,7 @@ const HOSTS_PER_PAGE = 10;
 /** One gateway. */
 class GatewayPage extends View {
     #key = { group: GATEWAY, name: this.params.gateway ?? "" };
-    #registry = new Registry(this);
+    #registry = new Registry(this, () => ({ names: true }));
     #gateway = new Query(
         this,
         () => this.namespace,

@@ -14,6 +14,10 @@ const PAGES = {
         load: () => import("./service-page.js"),
         content: html`<store-service-page class="stack"></store-service-page>`,
     },
+    hosts: {
+        load: () => import("./host-pages.js"),
+        content: html`<store-hosts class="stack"></store-hosts>`,
+    },
     gateway: {
         load: () => import("./gateway-page.js"),
         content: html`<store-gateway-page class="stack"></store-gateway-page>`,
@@ -33,7 +37,7 @@ const PAGES = {
 };
 
 /**
- * The Services view. Its parameters are `service` (with `node` and `id` for an instance), `gateway` or `proxy`, and `tab`.
+ * The Services view. Its parameters are `service` (with `node` and `id` for an instance), `host`, `gateway` or `proxy`, and `tab`.
  * Without them it lists the services.
  */
 export default class ServicesView extends View {
@@ -46,8 +50,9 @@ export default class ServicesView extends View {
     );
 
     get #page() {
-        const { service, gateway, proxy, tab } = this.params;
+        const { service, gateway, proxy, host, tab } = this.params;
         if (service) return "service";
+        if (host || tab === "hosts") return "hosts";
         if (gateway) return "gateway";
         if (proxy) return "proxy";
         return tab === "gateways" || tab === "proxies" ? tab : undefined;
@@ -61,8 +66,8 @@ export default class ServicesView extends View {
 
     /** After a move to another page, the keyboard and a screen reader continue at its top. */
     updated() {
-        const { service, gateway, proxy, node, id } = this.params;
-        const place = JSON.stringify([this.#page, service, gateway, proxy, node, id]);
+        const { service, gateway, proxy, host, node, id } = this.params;
+        const place = JSON.stringify([this.#page, service, gateway, proxy, host, node, id]);
         if (this.#place !== undefined && this.#place !== place) {
             this.closest("main")?.focus({ preventScroll: true });
             scrollTo(0, 0);

@@ -4,8 +4,9 @@ import { href, route } from "../../core/router.js";
 import { can } from "../../core/session.js";
 import { facts, loaded, pageHeader, time } from "../../ui/parts.js";
 import { pairs, weightOf } from "./describe.js";
-import { instanceActions } from "./dialogs.js";
+import { hostDrainNotice, instanceActions } from "./dialogs.js";
 import { instanceBadges, statusBadge } from "./health.js";
+import { drainReason, hostLink } from "./hosts.js";
 import { card, emptyCard, tags } from "./parts.js";
 import { instanceKey } from "./registry.js";
 
@@ -31,11 +32,11 @@ export function instancePage(service, registry) {
         badges: state && instanceBadges(state),
         actions: state && can("write", "services", namespace, service) ? instanceActions(state, instances) : nothing,
     })}
-    ${loaded(registry, () => (state ? [checks(state), registration(state)] : emptyCard({ icon: "server", title: "This instance is not registered", action })))}`;
+    ${loaded(registry, () => (state ? [hostDrainNotice(state.node), checks(state), registration(state)] : emptyCard({ icon: "server", title: "This instance is not registered", action })))}`;
 }
 
 /** @param {Registered} state */
-function checks(state) {
+export function checks(state) {
     const items = [state, ...(state.node ? [state.node] : [])].flatMap((owner) =>
         owner.checks.map(
             ({ name, status, since_ms, output }) =>
@@ -82,18 +83,21 @@ function checkKind(instance, name) {
 }
 
 /** @param {Registered} state */
-function registration({ instance, registered_at_ms, modified_by, from_interface }) {
+function registration(state) {
+    const { instance, registered_at_ms, modified_by, from_interface, override, drained_by_node } = state;
+    const drainedBy = override?.draining ? "An operator" : drained_by_node ? "Its node" : "The application";
     const details = facts([
         ["Address", printable(instance.address)],
         [
             "Ports",
             tags(instance.ports.map((port) => [...new Set([port.number, port.name, port.protocol])].join(" ").trim())),
         ],
-        ["Node", printable(instance.node)],
+        ["Node", hostLink(instance)],
         ["Zone", instance.zone || undefined],
         ["Region", instance.region || undefined],
         ["Version", printable(instance.version) || undefined],
-        ["Weight", number(weightOf(instance))],
+        ["Weight", `${number(weightOf(instance))}${override?.weight ? ", set by an operator" : ""}`],
+        ["Drained by", instance.draining ? html`${drainedBy} ${drainReason(state)}` : undefined],
         ["Lifetime", Number(instance.ttl_ms) ? "Ephemeral" : "Persistent"],
         ["Registered", time(registered_at_ms)],
         ["Last changed by", modified_by || "anonymous"],

@@ -5,6 +5,7 @@ import { can } from "../../core/session.js";
 import { addressOf, pairs, weightOf } from "./describe.js";
 import { instanceActions } from "./dialogs.js";
 import { instanceBadges } from "./health.js";
+import { drainReason, hostLink, whereabouts } from "./hosts.js";
 import { emptyCard, filteredTable, inNamespace, tags } from "./parts.js";
 import { instanceKey } from "./registry.js";
 
@@ -25,6 +26,17 @@ export function instancesTab(service, instances, known) {
             text: "An instance appears here as soon as it is registered.",
             command: writable ? inNamespace(`store service register ${shellQuote(service)} 127.0.0.1:8080`) : undefined,
         });
+    return instanceTable(instances, instances, "node");
+}
+
+/**
+ * @param {Registered[]} instances the rows
+ * @param {Registered[]} all includes the other instances of their services
+ * @param {"node" | "service"} varying the field in which the rows differ
+ */
+export function instanceTable(instances, all, varying) {
+    /** @param {Registered} state */
+    const writable = ({ instance }) => can("write", "services", route.value.namespace, instance.service);
     return filteredTable({
         label: "Instances",
         items: instances,
@@ -39,9 +51,13 @@ export function instancesTab(service, instances, known) {
         columns: [
             { label: "Instance", cell: nameCell },
             { label: "Health", class: "instance-health unlabelled", cell: healthCell },
-            {
+            varying === "service" && {
+                label: "Service",
+                cell: ({ instance: { service } }) => html`<a href=${href("services", { service })}>${service}</a>`,
+            },
+            varying === "node" && {
                 label: "Node and zone",
-                cell: ({ instance }) => html`${printable(instance.node)}<br /><small>${instance.zone}</small>`,
+                cell: ({ instance }) => html`${hostLink(instance)}<br /><small>${instance.zone}</small>`,
             },
             {
                 label: "Version and tags",
@@ -49,21 +65,29 @@ export function instancesTab(service, instances, known) {
                     html`<div>${printable(instance.version)}</div>
                         ${tags(instance.tags, instance.version ? "" : "–", 3)}`,
             },
-            { label: "Weight", class: "number", cell: ({ instance }) => number(weightOf(instance)) },
-            writable && {
+            {
+                label: "Weight",
+                class: "number",
+                cell: ({ instance, override }) =>
+                    html`${number(weightOf(instance))}${override?.weight ? html`<br /><small>by an operator</small>` : nothing}`,
+            },
+            instances.some(writable) && {
                 label: "Actions",
                 hideLabel: true,
                 class: "actions",
-                cell: (state) => instanceActions(state, instances, true),
+                cell: (state) => (writable(state) ? instanceActions(state, all, true) : nothing),
             },
         ],
     });
 }
 
 /** @param {Registered} state */
-function searchText({ instance }) {
-    const { id, node, version, zone, region, metadata } = instance;
-    return [id, node, addressOf(instance), version, zone, region, ...instance.tags, ...pairs(metadata)].join(" ");
+function searchText(state) {
+    const { instance } = state;
+    const { id, version, zone, region, metadata } = instance;
+    return [id, instance.service, whereabouts(state), version, zone, region, ...instance.tags, ...pairs(metadata)].join(
+        " ",
+    );
 }
 
 /** @param {Registered} state */
@@ -82,6 +106,6 @@ function healthCell(state) {
     const cause = [...state.checks, ...(state.node?.checks ?? [])].find(
         ({ status }) => status === state.status && status !== "HEALTH_STATUS_PASSING",
     );
-    return html`${instanceBadges(state)}
+    return html`${instanceBadges(state)} ${drainReason(state)}
     ${cause ? html`<small class="service-excerpt">${printable(cause.name)}${cause.output && ": "}${cause.output}</small>` : nothing}`;
 }

@@ -5,16 +5,18 @@ import { href, hrefWith, navigate, route } from "../../core/router.js";
 import { can } from "../../core/session.js";
 import { empty, searchField, segmented, tabs } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
+import { readableGateways } from "./policies.js";
 
-/** @param {"" | "gateways" | "proxies"} current */
+/** @param {"" | "hosts" | "gateways" | "proxies"} current */
 export function sectionTabs(current) {
     const sections = [
         { tab: "", label: "Services", offered: true },
-        { tab: "gateways", label: "Gateways", offered: can("read", "configuration", route.value.namespace) },
+        { tab: "hosts", label: "Hosts", offered: true },
+        { tab: "gateways", label: "Gateways", offered: readableGateways() },
         { tab: "proxies", label: "Proxies", offered: can("read", "cluster") },
     ];
     return tabs(
-        "Services, gateways and proxies",
+        "Services, hosts, gateways and proxies",
         sections
             .filter(({ offered }) => offered)
             .map(({ tab, label }) => ({ label, href: href("services", { tab }), current: tab === current })),

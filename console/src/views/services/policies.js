@@ -1,7 +1,7 @@
 // What traffic policies and gateways have in common: both are configuration entries.
 import { html, nothing } from "lit";
 import { href, route } from "../../core/router.js";
-import { can } from "../../core/session.js";
+import { can, canReadAll, readableScopes } from "../../core/session.js";
 import { Subscription } from "../../core/subscription.js";
 import { icon } from "../../ui/icons.js";
 
@@ -16,6 +16,15 @@ export const GATEWAY = "store.gateway";
  */
 export function mayAccess(action, { group, name }) {
     return can(action, "configuration", route.value.namespace, `${group}/${name}`);
+}
+
+/** Which gateways of the namespace the user may read; undefined if none. */
+export function readableGateways() {
+    const { namespace } = route.value;
+    if (canReadAll("configuration", namespace, `${GATEWAY}/`)) return "all";
+    return readableScopes("configuration", namespace).some((scope) => scope.startsWith(`${GATEWAY}/`))
+        ? "some"
+        : undefined;
 }
 
 /**

@@ -7,12 +7,15 @@ const BATCH_MS = 40;
 
 export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 
-/** @param {{node?: string, id?: string}} instance */
-export function instanceKey({ node = "", id }) {
-    return `${id}\n${node}`;
+/** The reserved service that holds the records of hosts. */
+export const NODES = "/nodes";
+
+/** @param {{service?: string, node?: string, id?: string}} instance */
+export function instanceKey({ service, node = "", id }) {
+    return `${id}\n${node}\n${service}`;
 }
 
-/** A live copy of the services of a namespace, or of one service with its instances. */
+/** A live copy of the services and instances in a scope, as far as the user may read them. */
 export class Registry {
     /**
      * The last complete state, with the instances sorted by id. It stays on screen while the stream reconnects.
@@ -31,15 +34,14 @@ export class Registry {
 
     /**
      * @param {import("../../core/view.js").View} host
-     * @param {string} [service] omitted for all services, without their instances
+     * @param {() => ApiRequest<"discovery/watch-services">} scope evaluated before each render
      */
-    constructor(host, service) {
-        const scope = service ? { service } : { names: true };
+    constructor(host, scope) {
         this.#host = host;
         this.#subscription = new Subscription(
             host,
             "discovery/watch-services",
-            () => ({ namespace: host.namespace, ...scope }),
+            () => ({ namespace: host.namespace, readable_only: !scope().service, ...scope() }),
             (message, fresh) => this.#receive(message, fresh),
         );
     }

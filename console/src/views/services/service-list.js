@@ -6,13 +6,15 @@ import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { errorNotice, loaded, pageHeader } from "../../ui/parts.js";
 import { healthBar, serviceBadge } from "./health.js";
+import { whereabouts } from "./hosts.js";
 import { emptyCard, filteredTable, inNamespace, sectionTabs, tags } from "./parts.js";
 import { mayAccess, refreshOnPublication, TRAFFIC } from "./policies.js";
 import { compareNames, Registry } from "./registry.js";
 
 /** The services of the namespace, including those that have only a traffic policy so far. */
 class ServiceList extends View {
-    #registry = new Registry(this);
+    /** Only a search needs the instances, for their addresses. */
+    #registry = new Registry(this, () => (this.params.q ? { all_instances: true } : { names: true }));
     #policies = new Query(
         this,
         () => (this.#showsPolicies ? { namespace: this.namespace } : undefined),
@@ -49,11 +51,15 @@ class ServiceList extends View {
             .filter((name) => services.has(name) || this.can("read", "services", name))
             .sort(compareNames);
         if (!names.length) return this.#empty();
+        /** @type {Map<string, string>} */
+        const places = new Map();
+        for (const state of this.#registry.value?.instances ?? [])
+            places.set(state.instance.service, `${places.get(state.instance.service) ?? ""} ${whereabouts(state)}`);
         return filteredTable({
             label: "Services",
             items: names.map((name) => ({ name, summary: services.get(name) })),
             key: ({ name }) => name,
-            text: ({ name }) => name,
+            text: ({ name }) => name + (places.get(name) ?? ""),
             filters: {
                 passing: [
                     "Passing",

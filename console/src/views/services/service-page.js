@@ -26,7 +26,7 @@ const PROTECTED =
 class ServicePage extends View {
     #service = this.params.service ?? "";
     #key = { group: TRAFFIC, name: this.#service };
-    #registry = new Registry(this, this.#service);
+    #registry = new Registry(this, () => ({ service: this.#service }));
     #policy = new Query(
         this,
         () => (mayAccess("read", this.#key) ? this.namespace : undefined),
