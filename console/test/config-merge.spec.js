@@ -115,6 +115,17 @@ test("changes that depend on each other are a conflict, and each choice restores
     }
 });
 
+test("keeping both of two new items keeps the lines that they have in common", () => {
+    const hosts = (names) => [...names].map((name) => `- tls: true\n  host: ${name}\n  enabled: true\n`).join("");
+    for (const [mine, theirs, both] of [
+        ["ax", "ay", "axy"],
+        ["xa", "ya", "xya"],
+    ]) {
+        const merged = mergeText(hosts("a"), hosts(mine), hosts(theirs), "yaml");
+        expect(resolveConflict(merged, findConflicts(merged)[0], "both")).toBe(hosts(both));
+    }
+});
+
 test("changes of different settings are merged in each format", () => {
     const layouts = {
         yaml: (x, y) => `---\ndb:\n  x: ${x}\n  y: ${y}`,
@@ -137,7 +148,7 @@ test("random bytes survive a conflict, a second merge and the labels field", () 
         const merged = mergeText(theirs, mergeText("", mine, theirs, "text"), later, "text");
         if (resolveAll(merged, "mine") !== mine || resolveAll(merged, "theirs") !== later)
             failures.push({ mine, merged });
-        const labels = { [draw()]: draw(), [draw()]: "" };
+        const labels = { a: draw(), ["__proto__"]: draw(), b: "" };
         if (!isDeepStrictEqual(parseLabels(labelLines(labels).join("\n")), labels)) failures.push(labels);
     }
     expect(failures.slice(0, 1)).toEqual([]);

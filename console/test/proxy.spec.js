@@ -138,6 +138,13 @@ test.describe(() => {
         await page.keyboard.press("Enter");
         await expect(link(page, "greeting")).toBeVisible();
 
+        await page.evaluate(() => sessionStorage.setItem("store.token /private/api/v1/", "revoked"));
+        await page.reload();
+        await page.getByLabel("User").fill(namespace);
+        await page.getByLabel("Password").fill("store-password");
+        await page.keyboard.press("Enter");
+        await expect(link(page, "greeting")).toBeVisible();
+
         await context.addCookies([{ name: "expired", value: "1", url: `${url}api/` }]);
         await link(page, "greeting").click();
         await expect(link(page, "Sign in to the proxy in a new tab")).toBeVisible();

@@ -12,6 +12,9 @@ const STREAM_IDLE_MS = 45_000;
 const LOCAL_READS =
     /^(kv\/(get|history|list|range|search)|config\/(browse|get|history|list-schemas|search)|locks\/(describe-lock|list-locks)|lease\/list|(gateway|traffic)\/get)$/;
 
+/** The methods whose request holds its own credential. */
+const PASSWORD_METHODS = ["access/login", "access/change-password"];
+
 /** The token of this tab. It is not a cookie, so the browser never attaches it to a request that another site makes. */
 export const token = new Signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
 token.subscribe((value) => (value ? sessionStorage.setItem(TOKEN_KEY, value) : sessionStorage.removeItem(TOKEN_KEY)));
@@ -131,6 +134,7 @@ async function send(method, request, options, headers) {
     const user = userChanges.value;
     while (user === userChanges.value) {
         const bearer = options.token ?? token.value;
+        const ambient = ambientCredential.value && !PASSWORD_METHODS.includes(method);
         const response = await fetchHead(new URL(method, BASE), options.signal, {
             method: "POST",
             redirect: "manual",
@@ -139,7 +143,7 @@ async function send(method, request, options, headers) {
                 ...headers,
                 "x-requested-with": "store-console",
                 // Authorization is left to a reverse proxy that has its own users.
-                ...(bearer || !ambientCredential.value ? { "x-store-token": bearer || "none" } : {}),
+                ...(bearer || !ambient ? { "x-store-token": bearer || "none" } : {}),
             },
             body: JSON.stringify(request),
         });

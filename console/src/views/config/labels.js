@@ -1,6 +1,5 @@
-// Labels as text, with one NAME=VALUE on each line. A name or value that would not survive as it is becomes a JSON string.
+// Labels as text, with one NAME=VALUE on each line. A value that would not survive as it is becomes a JSON string.
 
-const LINE = /^("(?:\\.|[^"\\])*"(?==)|[^=]*)=?(.*)$/s;
 const NEEDS_QUOTES = /^["\s]|\s$|\p{Cc}/u;
 
 /** @param {Record<string, string>} labels */
@@ -8,7 +7,7 @@ export function labelLines(labels) {
     /** @param {string} text */
     const quote = (text) => (NEEDS_QUOTES.test(text) ? JSON.stringify(text) : text);
     return Object.entries(labels)
-        .map(([name, value]) => `${name.includes("=") ? JSON.stringify(name) : quote(name)}=${quote(value)}`)
+        .map(([name, value]) => `${name}=${quote(value)}`)
         .sort();
 }
 
@@ -38,8 +37,8 @@ function pairs(text) {
         .split("\n")
         .filter((line) => line.trim())
         .map((line) => {
-            const [, name, value] = LINE.exec(line.trimStart()) ?? [];
-            return [unquote(name.trim()), unquote(value)];
+            const [name, value = ""] = line.split(/=(.*)/s);
+            return [name.trim(), unquote(value)];
         });
 }
 
@@ -51,7 +50,7 @@ function pairs(text) {
 function unquote(text) {
     try {
         const inner = text.startsWith('"') ? JSON.parse(text) : text;
-        return NEEDS_QUOTES.test(inner) || inner.includes("=") ? inner : text;
+        return NEEDS_QUOTES.test(inner) ? inner : text;
     } catch {
         return text;
     }

@@ -167,15 +167,18 @@ function revivesLine(versions, pieces) {
 }
 
 /**
- * One conflict, without the lines at its start and end on which both sides agree.
+ * One conflict, without the lines at its start and end that neither side changed. New lines that both sides have
+ * stay inside, so that each of two new items is complete if the user keeps both.
  * @param {Versions} versions
  * @returns {Piece[]}
  */
-function conflict([, mine, theirs]) {
-    const shorter = Math.min(mine.length, theirs.length);
+function conflict([base, mine, theirs]) {
+    const shorter = Math.min(base.length, mine.length, theirs.length);
+    /** @param {number} index */
+    const unchanged = (index) => mine.at(index) === base.at(index) && theirs.at(index) === base.at(index);
     let [start, end] = [0, 0];
-    while (start < shorter && mine[start] === theirs[start]) start++;
-    while (start + end < shorter && mine.at(-1 - end) === theirs.at(-1 - end)) end++;
+    while (start < shorter && unchanged(start)) start++;
+    while (start + end < shorter && unchanged(-1 - end)) end++;
     const [a, b] = [mine, theirs].map((lines) => lines.slice(start, lines.length - end).join(""));
     return [
         mine.slice(0, start).join(""),
