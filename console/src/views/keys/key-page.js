@@ -106,7 +106,9 @@ class KeyPage extends View {
                     "Locked by",
                     lock &&
                         session &&
-                        html`Consul session <code>${printable(session)}</code>, lease ${leaseLink(lock.lease)}`,
+                        html`<span
+                            >Consul session <code>${printable(session)}</code>, lease ${leaseLink(lock.lease)}</span
+                        >`,
                 ],
                 ["Consul flags", flags],
                 ["etcd lock", lock?.api === "etcd" ? `Holds or waits for ${shortKey(lock.name)}` : undefined],
