@@ -2,6 +2,7 @@ import {
     base64,
     button,
     call,
+    consulPut,
     expect,
     expectAccessible,
     HOSTILE,
@@ -11,6 +12,7 @@ import {
     text,
     tokenFor,
 } from "./support/fixtures.js";
+import { seededRandom } from "./support/random.js";
 
 /** Reads and writes the keys of a namespace behind the page's back. */
 function store(namespace) {
@@ -82,6 +84,7 @@ test("an edit that conflicts loses neither value, and the history restores a del
     expect(text((await kv.get(HOSTILE)).value)).toBe("theirs");
     await expectAccessible(page);
     await button(page, "Overwrite with my value").click();
+    await expect(page.getByRole("region", { name: "Value" })).toContainText("mine");
     await button(page, "Delete").click();
     expect(await kv.get(HOSTILE)).toMatchObject({ value: base64("mine"), lease_id: lease });
     await button(page, "Delete key").click();
@@ -196,4 +199,72 @@ test("a reader of one prefix sees only its names, and is offered no change", asy
     await link(page, lease).click();
     await expect(link(page, "team-a/db")).toBeVisible();
     await expect(changes).toHaveCount(0);
+});
+
+test("pasted text keeps its bytes, and line endings are shown and switched", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    await kv.put("run.sh", "#!/bin/sh\r\necho old\r\n");
+    await open("keys", { key: "run.sh" });
+    await expect(page.getByText("CRLF line endings")).toBeVisible();
+    await link(page, "Edit").click();
+    const endings = page.getByLabel("Line endings");
+    await expect(endings).toHaveValue("CRLF");
+    await setEditorText(editor(page), "#!/bin/sh\necho new\n");
+    await expect(endings).toHaveValue("LF");
+    await page.keyboard.press("ControlOrMeta+z");
+    await expect(endings).toHaveValue("CRLF");
+
+    const random = seededRandom();
+    const parts = ["a", " ", "\t", "\n", "\r\n", "\r\n", "\r", "\u00a0", "\ufeff", "\u2028", "😀", "}"];
+    const texts = Array.from({ length: 100 }, () =>
+        Array.from({ length: 1 + random(6) }, () => parts[random(parts.length)]).join(""),
+    );
+    const pasteEach = (box, all) =>
+        all.map((pasted) => {
+            const modifier = /Mac/.test(navigator.platform) ? "metaKey" : "ctrlKey";
+            box.dispatchEvent(new KeyboardEvent("keydown", { key: "a", [modifier]: true }));
+            const clipboardData = new DataTransfer();
+            clipboardData.setData("text/plain", pasted);
+            box.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+            return box.getRootNode().host.value;
+        });
+    expect(await editor(page).getByRole("textbox").evaluate(pasteEach, texts)).toEqual(texts);
+
+    await setEditorText(editor(page), "a\n");
+    await page.keyboard.insertText("b\r\nc");
+    await expect(editor(page)).toContainText("The pasted lines were converted to LF");
+    await endings.selectOption("CRLF");
+    await button(page, "Save").click();
+    await expect(page.getByText("Saved run.sh")).toBeVisible();
+    expect(text((await kv.get("run.sh")).value)).toBe("a\r\nb\r\nc");
+});
+
+test("Consul's and etcd's locks are shown, and a deletion says what it affects", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    const dialog = page.getByRole("dialog");
+    const session = JSON.parse(await consulPut(namespace, "session/create", "{}")).ID;
+    await consulPut(namespace, `kv/pg/leader?acquire=${session}&flags=42`, "db-1");
+    for (const lease_id of [await kv.grant(), await kv.grant()])
+        await kv.put(`pg/job/${BigInt(lease_id).toString(16)}`, "", { lease_id });
+    await open("locks", { tab: "keys" });
+    await expect(page.locator("tbody tr")).toHaveText([/pg\/job\s+etcd\s+\d+\s+1/, /pg\/leader\s+Consul/]);
+    await link(page, "pg/leader").click();
+    await expect(page.locator(".facts")).toContainText(new RegExp(`${session}.*Consul flags\\s*42`, "s"));
+
+    await link(page, "pg/").click();
+    await expect(page.getByRole("table").getByRole("link")).toHaveText(["job/", "leader"]);
+    await expect(page.getByText("3 keys")).toBeVisible();
+    await button(page, "Delete prefix").click();
+    await expect(dialog).toContainText(/3 keys.*breaks 2 locks/s);
+    await button(dialog, "Cancel").click();
+
+    await link(page, "leader").click();
+    await button(page, "Delete").click();
+    await expect(dialog).toContainText(/breaks 1 lock.*for up to 60 min/s);
+    await kv.put("pg/leader", "db-2");
+    await button(dialog, "Delete key").click();
+    await expect(dialog).toContainText(/db-2.*Nothing was deleted/s);
+    await button(dialog, "Delete key").click();
+    await expect(dialog).toBeHidden();
+    expect((await call("kv/list", { namespace, prefix: base64("pg/leader") })).keys).toEqual([]);
 });

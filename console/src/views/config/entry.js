@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
 import { toText } from "../../core/bytes.js";
 import { href, route } from "../../core/router.js";
+import { labelLines } from "./labels.js";
 
 /** @typedef {{group: string, name: string}} Key */
 /** @typedef {keyof typeof FORMATS} Format */
@@ -145,6 +146,23 @@ export async function loadHead(namespace, key, signal) {
 }
 
 /**
+ * Searches the entries that the user may read, until it has at least `lines` matches.
+ * @param {ApiRequest<"config/search">} request
+ * @param {number} lines
+ * @param {AbortSignal} [signal]
+ */
+export async function searchContents(request, lines, signal) {
+    /** @type {Api<"ConfigMatch">[]} */
+    const matches = [];
+    for (let next = request; ;) {
+        const page = await call("config/search", { ...next, readable_only: true }, { signal });
+        matches.push(...page.matches);
+        if (!page.more || matches.length >= lines) return { matches, more: page.more };
+        next = { ...request, after: page.last, after_line: page.last_line };
+    }
+}
+
+/**
  * @param {unknown} failure
  * @param {string} reason
  */
@@ -160,24 +178,6 @@ export function authorOf({ author, principal }) {
     const both = author && principal && principal !== "anonymous" && author !== principal;
     return html`<bdi>${author || principal || "anonymous"}</bdi>
         ${both ? html`<small>(signed in as ${principal})</small>` : nothing}`;
-}
-
-/** @param {Record<string, string>} labels */
-export function labelLines(labels) {
-    return Object.entries(labels)
-        .map(([name, value]) => `${name}=${value}`)
-        .sort();
-}
-
-/**
- * @param {string} text one NAME=VALUE on each line
- * @returns {Record<string, string>}
- */
-export function parseLabels(text) {
-    const pairs = text.split("\n").filter((line) => line.trim());
-    return Object.fromEntries(
-        pairs.map((line) => line.split(/=(.*)/s)).map(([name, value]) => [name.trim(), value ?? ""]),
-    );
 }
 
 /**

@@ -90,7 +90,7 @@ const NODES = "/nodes";
 /** @param {ChangeEvent} event */
 function instanceOf(event) {
     const { node = "", id = "" } = event.instance ?? {};
-    if (event.name === NODES) return { name: node || id, noun: "Node", link: link(event, "services", {}) };
+    if (event.name === NODES) return { name: node || id, noun: "Node", link: link(event, "services", { host: node }) };
     const exists = event.action !== "EVENT_ACTION_DELETED";
     return {
         noun: `Instance ${id}`,
@@ -116,7 +116,9 @@ function service(event) {
         drained: "is draining",
         undrained: "stopped draining",
     };
-    const reweighted = before === undefined ? "" : ` · weight ${before} → ${weight}`;
+    // The API reports the default weight as 0.
+    const [was, is] = [before || 100, weight || 100];
+    const reweighted = before === undefined || was === is ? "" : ` · weight ${was} → ${is}`;
     return { ...subject, summary: `${noun} ${verbs[action(event)] ?? "updated"}${reweighted}` };
 }
 
