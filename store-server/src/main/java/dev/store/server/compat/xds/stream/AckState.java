@@ -65,6 +65,10 @@ final class AckState {
         wildcard = true;
     }
 
+    void unsubscribeFromAll() {
+        wildcard = false;
+    }
+
     boolean isWildcard() {
         return wildcard;
     }

@@ -275,9 +275,46 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     /** Subscribes to all resources of a type (wildcard), as a proxy does for listeners and clusters. */
     protected final void subscribeToAll(AckState ackState) {
+        if (!ackState.isWildcard()) {
+            ackState.subscription()
+                    .namedBesideWildcard()
+                    .addAll(ackState.subscription().names());
+        }
         ackState.subscribeToAll();
         if (proxy != null) {
             proxy.subscribeToWanted();
+        }
+    }
+
+    /** Ends a wildcard subscription, and keeps the resources that the client has named. */
+    protected final void unsubscribeFromAll(AckState ackState) {
+        if (ackState.isWildcard()) {
+            ackState.unsubscribeFromAll();
+            Set<String> named = ackState.subscription().namedBesideWildcard();
+            List.copyOf(ackState.subscription().names()).stream()
+                    .filter(name -> !named.contains(name))
+                    .forEach(name -> unsubscribe(ackState, name));
+            named.clear();
+        }
+    }
+
+    /** Subscribes to a resource that the client names. It stays even if a wildcard does not include it. */
+    protected final void subscribeByName(AckState ackState, String name) {
+        subscribe(ackState, name);
+        if (ackState.isWildcard() && ackState.subscription().names().contains(name)) {
+            ackState.subscription().namedBesideWildcard().add(name);
+        }
+    }
+
+    /** With a wildcard, the client is told whether it keeps the resource (xDS protocol, "Unsubscribing from Resources"). */
+    protected final void unsubscribeByName(AckState ackState, String name) {
+        XdsSubscription subscription = ackState.subscription();
+        if (!ackState.isWildcard()) {
+            unsubscribe(ackState, name);
+        } else if (subscription.namedBesideWildcard().remove(name)) {
+            unsubscribe(ackState, name);
+            subscribeToAll(ackState);
+            subscription.retryRemoval(List.of(name));
         }
     }
 

@@ -49,12 +49,20 @@ final class DeltaStream extends AdsStream<DeltaDiscoveryRequest, DeltaDiscoveryR
         if (all && kind.needsFullState()) {
             subscribeToAll(ackState);
         }
-        request.getResourceNamesUnsubscribeList().forEach(name -> unsubscribe(ackState, name));
-        request.getResourceNamesSubscribeList().forEach(name -> {
-            if (!name.equals(SotwStream.ALL)) {
-                subscribe(ackState, name);
+        for (String name : request.getResourceNamesUnsubscribeList()) {
+            if (name.equals(SotwStream.ALL)) {
+                unsubscribeFromAll(ackState);
+            } else {
+                unsubscribeByName(ackState, name);
             }
-        });
+        }
+        for (String name : request.getResourceNamesSubscribeList()) {
+            if (!name.equals(SotwStream.ALL)) {
+                // The client may have dropped the resource, so a repeated subscription gets it again.
+                ackState.subscription().resend(name);
+                subscribeByName(ackState, name);
+            }
+        }
         request.getInitialResourceVersionsMap().forEach((name, version) -> restoreVersion(ackState, name, version));
     }
 

@@ -169,6 +169,9 @@ final class ProxySubscriptions {
     }
 
     private void remove(AckState ackState, String name) {
+        if (ackState.subscription().namedBesideWildcard().contains(name) || !ackState.isWildcard()) {
+            return;
+        }
         SubscribedResource gone = stream.unsubscribe(ackState, name);
         if (gone != null) {
             ackState.subscription().reportRemoval(gone);

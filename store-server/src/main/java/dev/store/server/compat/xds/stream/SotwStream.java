@@ -6,7 +6,8 @@ import dev.store.server.compat.xds.v3.ControlPlane;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import io.grpc.stub.ServerCallStreamObserver;
-import java.util.HashSet;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class SotwStream extends AdsStream<DiscoveryRequest, DiscoveryResponse> {
     /** The wildcard name, which subscribes to all resources of a type. */
     static final String ALL = "*";
+
+    /** The types for which the client has ever sent a name. For the others, an empty list means the wildcard. */
+    private final Set<ResourceKind> named = EnumSet.noneOf(ResourceKind.class);
 
     SotwStream(Caller caller, ServerCallStreamObserver<DiscoveryResponse> call, XdsContext context, Executor executor) {
         super(caller, call, context, executor);
@@ -51,27 +55,28 @@ final class SotwStream extends AdsStream<DiscoveryRequest, DiscoveryResponse> {
 
     private void updateSubscriptions(AckState ackState, List<String> names) {
         boolean first = ackState.isFirst();
-        if (!first && !names.isEmpty() && ackState.subscription().isListed(names)) {
+        XdsSubscription subscription = ackState.subscription();
+        if (!names.isEmpty()) {
+            named.add(ackState.kind());
+        }
+        if (!first && !ackState.isWildcard() && subscription.isListed(names)) {
             return;
         }
-        Set<String> wanted = new HashSet<>(names);
-        XdsSubscription subscription = ackState.subscription();
-        if (ackState.kind().needsFullState() && ((first && names.isEmpty()) || wanted.contains(ALL))) {
+        Set<String> wanted = new LinkedHashSet<>(names);
+        boolean all = (wanted.remove(ALL) || !named.contains(ackState.kind()))
+                && ackState.kind().needsFullState();
+        if (!all) {
+            unsubscribeFromAll(ackState);
+        } else if (!ackState.isWildcard()) {
             subscribeToAll(ackState);
         }
-        if (ackState.isWildcard()) {
-            if (first) {
-                subscription.forceResponse();
-            }
-            return;
-        }
-        for (String name : List.copyOf(subscription.names())) {
+        for (String name : List.copyOf(all ? subscription.namedBesideWildcard() : subscription.names())) {
             if (!wanted.contains(name)) {
-                unsubscribe(ackState, name);
+                unsubscribeByName(ackState, name);
             }
         }
         int before = subscription.size();
-        names.forEach(name -> subscribe(ackState, name));
+        wanted.forEach(name -> subscribeByName(ackState, name));
         if (first || subscription.size() > before) {
             subscription.forceResponse();
         }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,6 +39,9 @@ final class XdsSubscription {
 
     private boolean responseForced;
 
+    /** The names that the client has asked for beside a wildcard. */
+    private final Set<String> named = new HashSet<>();
+
     /**
      * The content of one response.
      *
@@ -60,6 +64,10 @@ final class XdsSubscription {
                     .mapToLong(versioned -> versioned.inputs().revision())
                     .reduce(reached, Math::max);
         }
+    }
+
+    Set<String> namedBesideWildcard() {
+        return named;
     }
 
     int size() {

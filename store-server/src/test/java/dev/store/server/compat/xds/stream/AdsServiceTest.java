@@ -10,6 +10,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.server.compat.xds.ScriptedClient;
 import dev.store.server.compat.xds.resource.ResourceKind;
+import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DeltaDiscoveryRequest;
 import dev.store.server.compat.xds.v3.DeltaDiscoveryResponse;
@@ -199,6 +200,46 @@ class AdsServiceTest extends OneNode {
                         .build());
 
         assertThat(endpoints(client.next())).allMatch(f -> endpoints(f) == 0);
+        client.disconnect();
+    }
+
+    @Test
+    void aDeltaClientCanRepeatASubscriptionAndLeaveAWildcard() throws Exception {
+        register("kept", "1");
+        var client = ScriptedClient.delta(node().channel());
+        var request = DeltaDiscoveryRequest.newBuilder()
+                .setNode(ScriptedClient.node("test").toBuilder().setUserAgentName("envoy"))
+                .setTypeUrl(ResourceKind.CLUSTER.url());
+        client.send(request.build());
+        client.next();
+
+        for (List<String> left : List.of(List.of("*"), List.<String>of())) {
+            client.send(request.clone()
+                    .addResourceNamesSubscribe("kept")
+                    .addAllResourceNamesUnsubscribe(left)
+                    .build());
+            assertThat(client.next().getResourcesList())
+                    .extracting(resource -> resource.getName())
+                    .containsExactly("kept");
+            register("later", "1");
+        }
+        client.disconnect();
+    }
+
+    @Test
+    void aNameBesideAWildcardIsServedAndOutlastsIt() throws Exception {
+        register("listed", "1");
+        var client = ScriptedClient.stateOfTheWorld(node().channel());
+        client.send(ScriptedClient.subscribe(ResourceKind.CLUSTER, "*", "unlisted").toBuilder()
+                .setNode(ScriptedClient.node("test").toBuilder().setUserAgentName("envoy"))
+                .build());
+        var both = client.next();
+        assertThat(both.getResourcesList())
+                .extracting(any -> ScriptedClient.as(Cluster.class, any).getName())
+                .contains("listed", "unlisted");
+
+        client.send(ScriptedClient.ack(both, "unlisted", "other"));
+        assertThat(client.next().getResourcesCount()).isEqualTo(2);
         client.disconnect();
     }
 }
