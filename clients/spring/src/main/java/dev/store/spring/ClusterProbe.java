@@ -2,6 +2,7 @@ package dev.store.spring;
 
 import dev.store.api.client.MemberList;
 import dev.store.api.client.StoreClient;
+import dev.store.spring.discovery.ActuatorHealth;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ final class ClusterProbe {
     }
 
     synchronized CompletableFuture<Map<String, Object>> details() {
-        if (request.isDone()) {
+        if (request.isDone() && !ActuatorHealth.wantsOnlyStatus()) {
             CompletableFuture<MemberList> members = client.cluster().members();
             request = members;
             result = members.thenApply(ClusterProbe::describe)

@@ -325,16 +325,23 @@ public final class ServicesClient {
 
     /** Lists the names of the namespace's services, sorted. */
     public CompletableFuture<List<String>> names() {
-        return names("", new ArrayList<>());
+        return names("", new ArrayList<>(), false);
     }
 
-    private CompletableFuture<List<String>> names(String after, List<String> found) {
+    /** Like {@link #names()}, but leaves out the services that the caller may not read, instead of failing. */
+    @Internal
+    public CompletableFuture<List<String>> readableNames() {
+        return names("", new ArrayList<>(), true);
+    }
+
+    private CompletableFuture<List<String>> names(String after, List<String> found, boolean readableOnly) {
         return calls.repeatable(
                         DiscoveryGrpc.getListServicesMethod(),
                         ListServicesRequest.newBuilder()
                                 .setNamespace(calls.namespace())
                                 .setRead(calls.freshness())
                                 .setAfter(after)
+                                .setReadableOnly(readableOnly)
                                 .build(),
                         ListServicesResponse::getHeader)
                 .thenCompose(page -> {
@@ -342,7 +349,7 @@ public final class ServicesClient {
                         found.add(summary.getService());
                     }
                     return page.getMore()
-                            ? names(found.get(found.size() - 1), found)
+                            ? names(found.get(found.size() - 1), found, readableOnly)
                             : CompletableFuture.completedFuture(List.copyOf(found));
                 });
     }
@@ -381,6 +388,20 @@ public final class ServicesClient {
     public ServiceWatch watchNames(ServiceListener listener) {
         return new ResumableServiceWatch(
                         calls, WatchServicesRequest.newBuilder().setNames(true).build(), listener, null)
+                .start();
+    }
+
+    /** Like {@link #watchNames}, but leaves out the services that the caller may not read. */
+    @Internal
+    public ServiceWatch watchReadableNames(ServiceListener listener) {
+        return new ResumableServiceWatch(
+                        calls,
+                        WatchServicesRequest.newBuilder()
+                                .setNames(true)
+                                .setReadableOnly(true)
+                                .build(),
+                        listener,
+                        null)
                 .start();
     }
 

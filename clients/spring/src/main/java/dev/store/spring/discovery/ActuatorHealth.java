@@ -1,5 +1,6 @@
 package dev.store.spring.discovery;
 
+import dev.store.api.Internal;
 import dev.store.api.discovery.Health;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,11 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 
 /** Reads the status of the actuator's health endpoint. It uses reflection, because the types differ in Spring Boot 3 and 4. */
-final class ActuatorHealth {
+@Internal
+public final class ActuatorHealth {
     private static final Logger LOG = LoggerFactory.getLogger(ActuatorHealth.class);
     private static final String BEAN = "healthEndpoint";
+    private static final ThreadLocal<Boolean> READING = ThreadLocal.withInitial(() -> false);
 
     private final ApplicationContext context;
 
@@ -30,8 +33,14 @@ final class ActuatorHealth {
                 : null;
     }
 
+    /** Whether this thread runs the indicators only for their status, so that details are not worth a network call. */
+    public static boolean wantsOnlyStatus() {
+        return READING.get();
+    }
+
     /** Runs the health indicators. The statuses for which the endpoint returns 503 are critical. */
     Health read() {
+        READING.set(true);
         try {
             Object endpoint = context.getBean(BEAN);
             Method health = endpoint.getClass().getMethod("health");
@@ -43,6 +52,8 @@ final class ActuatorHealth {
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn("cannot read the application's health", e);
             return Health.CRITICAL;
+        } finally {
+            READING.remove();
         }
     }
 }

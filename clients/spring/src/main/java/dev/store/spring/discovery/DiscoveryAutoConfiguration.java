@@ -40,6 +40,11 @@ class DiscoveryAutoConfiguration {
     }
 
     @Bean
+    static HealthQueryDefault storeHealthQueryDefault(Environment environment) {
+        return new HealthQueryDefault(environment);
+    }
+
+    @Bean
     HeartbeatPublisher storeHeartbeatPublisher(BalancerCache services, ApplicationEventPublisher events) {
         return new HeartbeatPublisher(services, events);
     }

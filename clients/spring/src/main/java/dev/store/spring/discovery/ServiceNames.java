@@ -16,13 +16,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The names of the namespace's services. Spring Cloud's health indicator lists them at every probe, so a listing neither
- * fails nor waits long during an outage: it returns the names that a watch has last seen. Thread-safe.
+ * The names of the services that the application may read. During an outage, a listing returns the names that a watch has
+ * last seen. That watch gets every change of the namespace, so it starts only with the first listing. Thread-safe.
  */
 final class ServiceNames implements ServiceListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
@@ -33,38 +34,38 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
 
     private final ServicesClient services;
     private final @Nullable Path file;
+    private final Duration timeout;
 
     /** Completes when the first names are known, or when it is clear that none will come soon. */
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     private volatile List<String> known = List.of();
     private volatile boolean connected;
+    private final AtomicBoolean started = new AtomicBoolean();
 
     // Guarded by this.
     private final Set<String> watched = new TreeSet<>();
     private @Nullable ServiceWatch watch;
     private boolean closed;
 
-    /** Starts the watch. The file, if there is one, keeps the names for the next start. */
+    /** The file, if there is one, keeps the names for the next start. */
     ServiceNames(ServicesClient services, @Nullable Path file, Duration timeout) {
         this.services = services;
         this.file = file;
-        var unused = loaded.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        this.timeout = timeout;
         try {
             if (file != null && Files.exists(file)) {
                 known = List.copyOf(Files.readAllLines(file));
-                loaded.complete(null);
             }
         } catch (IOException e) {
             LOG.warn("cannot read {}: {}", file, e.toString());
         }
-        open();
     }
 
     private synchronized void open() {
         if (!closed) {
             watched.clear();
-            watch = services.watchNames(this);
+            watch = services.watchReadableNames(this);
         }
     }
 
@@ -74,8 +75,15 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
 
     /** Asks the cluster while it responds, so that a caller sees its own registrations. */
     CompletableFuture<List<String>> list() {
+        if (started.compareAndSet(false, true)) {
+            var unused = loaded.completeOnTimeout(
+                    null, known.isEmpty() ? timeout.toMillis() : WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            open();
+        }
         return loaded.thenCompose(done -> connected
-                ? services.names().orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS).exceptionallyAsync(failure -> known)
+                ? services.readableNames()
+                        .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                        .exceptionallyAsync(failure -> known)
                 : CompletableFuture.completedFuture(known));
     }
 

@@ -26,4 +26,8 @@ final class StoreDiscoveryClient implements DiscoveryClient {
     public List<String> getServices() {
         return services.names().join();
     }
+
+    /** The client works from its last known state, so there is nothing to probe. */
+    @Override
+    public void probe() {}
 }

@@ -27,4 +27,10 @@ final class StoreReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     public Flux<String> getServices() {
         return Mono.fromFuture(services::names).flatMapIterable(names -> names);
     }
+
+    /** The client works from its last known state, so there is nothing to probe. */
+    @Override
+    public Mono<Void> reactiveProbe() {
+        return Mono.empty();
+    }
 }
