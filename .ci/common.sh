@@ -87,7 +87,7 @@ programs_of() {
       faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
       compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
       compat) echo micromamba patroni postgresql python3-consul python3-etcd3 ;;
-      kubernetes) echo micromamba ;;
+      kubernetes) echo micromamba promtool ;;
       e2e) echo adduser deb-systemd-helper ;;
       report) echo git python3 ;;
     esac

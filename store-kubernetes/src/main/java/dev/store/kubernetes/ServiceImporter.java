@@ -207,6 +207,7 @@ final class ServiceImporter implements Reconciler {
         Instance.Builder registered = current.getInstance().toBuilder();
         if (current.getOverride().getDraining()) {
             registered.setDraining(wanted.instance().getDraining());
+            registered.removeMetadata("consul-maintenance-reason");
         } else if (current.getDrainedByNode()) {
             registered.clearDraining();
         }

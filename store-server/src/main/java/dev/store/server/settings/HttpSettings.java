@@ -33,7 +33,7 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<Strin
             "",
             "Host names under which browsers may reach this node, on any port, such as the name of a reverse proxy."
                     + " Pages from these hosts are trusted. IP addresses, localhost and the node's advertised names"
-                    + " need not be listed. Other programs than browsers may use any name.");
+                    + " need not be listed. Other programs may use any name, unless they send Accept-Language or another header of browsers.");
 
     /** Creates settings without further allowed hosts. */
     public HttpSettings(Optional<Endpoint> listen, boolean chosen) {
