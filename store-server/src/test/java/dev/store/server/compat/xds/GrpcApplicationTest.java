@@ -142,4 +142,25 @@ class GrpcApplicationTest extends OneNode {
         assertThat(System.nanoTime() - start).isLessThan(10_000_000_000L);
         channel.shutdownNow();
     }
+
+    @Test
+    void aHashRingSpansTheZonesOfOnePriority() throws IOException {
+        publish("hashed", "{balancing: consistent-hash, hashHeader: user}");
+        try (GrpcTestBackend a =
+                        GrpcTestBackend.start(node(), instance("hashed", "a").setZone("a"));
+                GrpcTestBackend b =
+                        GrpcTestBackend.start(node(), instance("hashed", "b").setZone("b"))) {
+            ManagedChannel channel = channel("hashed");
+            Set<String> seen = new HashSet<>();
+
+            TestCluster.await(
+                    "calls without a key reach two instances",
+                    () -> seen.add(GrpcTestBackend.call(channel)) && seen.size() == 2);
+
+            assertThat(seen).containsOnly("a", "b");
+            a.deregister();
+            b.deregister();
+            channel.shutdownNow();
+        }
+    }
 }
