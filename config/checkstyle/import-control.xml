@@ -122,6 +122,7 @@
   <subpackage name="kubernetes" strategyOnMismatch="allowed">
     <allow pkg="dev.store.kubernetes"/>
     <allow pkg="dev.store.api"/>
+    <allow pkg="dev.store.seeds"/>
     <disallow pkg="dev.store"/>
   </subpackage>
 
@@ -168,6 +169,8 @@
     <allow pkg="dev.store.compat"/>
     <allow pkg="dev.store.harness"/>
     <allow pkg="dev.store.api"/>
+    <allow pkg="dev.store.network"/>
+    <allow pkg="dev.store.seeds"/>
     <disallow pkg="dev.store"/>
   </subpackage>
 

@@ -12,16 +12,15 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
-import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.api.v1.Instance;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
-import dev.store.server.service.configuration.ConfigCalls;
-import dev.store.server.service.discovery.DiscoveryCalls;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,11 +40,13 @@ class TeamViewTest extends OneSecuredNode {
     }
 
     private ConfigGrpc.ConfigBlockingStub config(String caller) {
-        return as(caller, ConfigCalls.config(node()));
+        return as(caller, ConfigGrpc.newBlockingStub(node().channel()));
     }
 
     private static ConfigDraft.Builder draft(String name) {
-        return ConfigCalls.typed("g/" + name, ConfigType.CONFIG_TYPE_TEXT, "needle");
+        return ConfigDraft.newBuilder()
+                .setKey(ConfigKey.newBuilder().setGroup("g").setName(name))
+                .setContent(ByteString.copyFromUtf8("needle"));
     }
 
     @Test
@@ -53,9 +54,16 @@ class TeamViewTest extends OneSecuredNode {
         for (String name : List.of("0-other", name(), "zz-other")) {
             as(administrator(), node().discovery())
                     .register(RegisterRequest.newBuilder()
-                            .setInstance(DiscoveryCalls.persistent(name, "h", "1"))
+                            .setInstance(Instance.newBuilder()
+                                    .setService(name)
+                                    .setNode("h")
+                                    .setId("1")
+                                    .setAddress("10.0.0.1"))
                             .build());
-            config(administrator()).publish(ConfigCalls.release(draft(name)));
+            config(administrator())
+                    .publish(ConfigPublishRequest.newBuilder()
+                            .addDrafts(draft(name))
+                            .build());
         }
         var discovery = as(token, node().discovery());
         assertRefused(

@@ -172,8 +172,8 @@ class GatewayRequestsIT {
 
         assertThat(status("/", "connection", "Upgrade", "upgrade", "TLS/1.2")).isEqualTo(200);
         assertThat(gateway.exchange("GET / HTTP/1.0\r\n\r\n")).contains(" 200 ");
-        assertThat(gateway.exchange("GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n"
-                        + "x-respond: HTTP/1.1 200 OK|transfer-encoding: chunked||0|x-sum: 7||\r\n\r\n"))
+        String withTrailer = "x-respond: HTTP/1.1 200 OK|transfer-encoding: chunked||0|x-sum: 7||";
+        assertThat(gateway.exchange("GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n" + withTrailer + "\r\n\r\n"))
                 .contains("x-sum: 7");
         try (EchoStream stream = EchoStream.open(gateway.port(), "a")) {
             assertThat(stream.echoes()).isTrue();

@@ -1,4 +1,4 @@
-package dev.store.server.service.discovery;
+package dev.store.server;
 
 import static dev.store.server.service.discovery.DiscoveryCalls.deregister;
 import static dev.store.server.service.discovery.DiscoveryCalls.every;
