@@ -207,6 +207,12 @@ class RefreshTest {
             config.abortGray(MAIN).join();
             awaitAccepted(MAIN);
 
+            startCanary(MAIN, "{fee: 4, shop.hosts: [invalid route]}");
+            awaitRejected(MAIN, "invalid route");
+            assertThat(state(running)).isEqualTo(before);
+            config.abortGray(MAIN).join();
+            awaitAccepted(MAIN);
+
             startCanary("shared/fees.yml", "fee: 3.5");
             awaitRejected("shared/fees.yml", "3.5");
             publish(MAIN, "fee: 4.5");

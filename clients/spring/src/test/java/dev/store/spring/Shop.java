@@ -1,5 +1,6 @@
 package dev.store.spring;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 import org.springframework.util.Assert;
+import reactor.core.publisher.Flux;
 
 /** An application without a web server that has one bean of each kind that takes configuration. */
 @Configuration(proxyBeanMethods = false)
@@ -99,6 +101,13 @@ class Shop {
         }
     }
 
+    /** Like Spring Cloud Gateway's locator, it reports an invalid route only to a subscriber. */
+    record Routes(Settings settings) {
+        public Flux<URI> getRoutes() {
+            return Flux.fromIterable(settings.getHosts()).map(URI::create);
+        }
+    }
+
     private final AtomicBoolean connected = new AtomicBoolean();
 
     @Bean
@@ -127,5 +136,10 @@ class Shop {
     @Bean
     Duration singleton(@Value("${pause:1s}") Duration pause) {
         return pause;
+    }
+
+    @Bean
+    Routes routeDefinitionRouteLocator(Settings settings) {
+        return new Routes(settings);
     }
 }

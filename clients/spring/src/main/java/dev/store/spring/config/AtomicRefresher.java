@@ -62,8 +62,13 @@ final class AtomicRefresher extends ConfigDataContextRefresher {
                 TrialContext next = new TrialContext(getContext(), after)) {
             Binder.get(after).bind(LOG_LEVELS, Bindable.mapOf(String.class, LogLevel.class));
             next.verify(previous);
+            // A route that is invalid already may come from another source, and must not block every change.
+            boolean checkRoutes = GatewayRoutes.areValid(getContext());
             try {
                 apply(next, keys, withScope);
+                if (checkRoutes) {
+                    GatewayRoutes.verify(getContext());
+                }
             } catch (RuntimeException e) {
                 rollBack(previous, keys, withScope);
                 throw e;
