@@ -3,10 +3,12 @@ package dev.store.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.api.access.Mode;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
 import dev.store.api.error.StoreException;
+import dev.store.testing.EmbeddedStore;
 import dev.store.testing.TestNamespace;
 import dev.store.testing.junit.StoreTest;
 import java.io.IOException;
@@ -26,12 +28,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ApplicationListener;
@@ -150,6 +155,25 @@ class ConfigImportTest {
                     "--store.endpoints=127.0.0.1:" + unresponsive.getLocalPort(),
                     "--store.config.patience=2s");
             assertThat(property(context, "a")).isEqualTo("cached");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aRefusedImportIsNotReportedAsAnOutage(CapturedOutput output) throws IOException {
+        try (EmbeddedStore secured = EmbeddedStore.start()) {
+            TestNamespace denied = secured.newNamespace();
+            var access = denied.client().access();
+            access.tokens().create("root", "administrator").join();
+            access.mode(Mode.ENFORCE).join();
+            String[] arguments = {"--store.endpoints=" + denied.endpoints(), "--store.config.patience=300ms"};
+            Poll.until(() -> assertThatThrownBy(() -> start(arguments))
+                    .hasMessageContaining("cannot import")
+                    .hasMessageNotContaining("no response"));
+
+            Files.writeString(directory.resolve("application.properties"), "spring.config.import=optional:store:");
+            start(arguments).close();
+            assertThat(output.getAll()).contains("started with cached or local configuration");
         }
     }
 

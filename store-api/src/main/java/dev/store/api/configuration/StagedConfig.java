@@ -2,10 +2,12 @@ package dev.store.api.configuration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Internal;
+import dev.store.api.error.StoreException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription for a framework that applies several entries together. The framework takes a snapshot, tries it, and
@@ -25,6 +27,8 @@ public final class StagedConfig implements AutoCloseable {
     /** Whether a snapshot has been taken. Earlier changes outdate nothing. */
     @GuardedBy("this")
     private boolean observed;
+
+    private volatile @Nullable StoreException lastError;
 
     // Only touched on the listener's thread.
     private Map<ConfigName, ConfigVersion> running = Map.of();
@@ -78,6 +82,11 @@ public final class StagedConfig implements AutoCloseable {
         }
 
         @Override
+        public void onInterrupted(StoreException cause) {
+            lastError = cause;
+        }
+
+        @Override
         public void onCacheFailure(RuntimeException cause) {
             System.getLogger(StagedConfig.class.getName())
                     .log(System.Logger.Level.WARNING, "cannot update the configuration cache", cause);
@@ -87,6 +96,11 @@ public final class StagedConfig implements AutoCloseable {
     /** Completes when the initial state has been loaded, from the cluster or from the cache. */
     public CompletableFuture<Void> ready() {
         return subscriber.begun().copy();
+    }
+
+    /** Returns the error of the last stream that failed. */
+    public Optional<StoreException> lastError() {
+        return Optional.ofNullable(lastError);
     }
 
     /** Returns the newest versions. */

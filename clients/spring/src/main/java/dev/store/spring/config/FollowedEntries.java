@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.core.NestedExceptionUtils;
 
@@ -26,6 +28,7 @@ import org.springframework.core.NestedExceptionUtils;
  * acknowledged and cached only after a start or a refresh has succeeded with it. Thread-safe.
  */
 public final class FollowedEntries implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedEntries.class);
     private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
 
     private final StoreClient client;
@@ -41,6 +44,9 @@ public final class FollowedEntries implements AutoCloseable {
 
     /** The versions that Spring reads. They differ from accepted only during the start or a refresh. Guarded by this. */
     private EntryVersions current = new EntryVersions(0, List.of());
+
+    /** Why the start has read an import without the cluster. Logging is not set up at that time. Guarded by this. */
+    private @Nullable String offlineReason;
 
     FollowedEntries(StoreClient client, String namespace, ConfigProperties settings, Identity identity) {
         this.client = client;
@@ -73,7 +79,14 @@ public final class FollowedEntries implements AutoCloseable {
      * @throws ConfigDataResourceNotFoundException if an entry or a group that must exist does not
      */
     synchronized List<EntryContent> read(EntryResource resource) {
-        StagedConfig.Snapshot snapshot = current.read(subscriptions.ofImport(resource));
+        StagedConfig subscription = subscriptions.ofImport(resource);
+        StagedConfig.Snapshot snapshot = current.read(subscription);
+        if (!snapshot.confirmed() && accepted.contents.isEmpty() && offlineReason == null) {
+            offlineReason = subscription
+                    .lastError()
+                    .map(error -> Objects.toString(error.getMessage(), ""))
+                    .orElse("no member responded in time");
+        }
         List<EntryContent> contents = new ArrayList<>();
         for (String entry : resource.entries()) {
             ConfigVersion version = snapshot.version(entry).orElse(null);
@@ -152,6 +165,10 @@ public final class FollowedEntries implements AutoCloseable {
 
     /** Notes that the application runs the versions that it has read. */
     synchronized void accept() {
+        if (offlineReason != null) {
+            LOG.warn("started with cached or local configuration, which may be outdated: {}", offlineReason);
+            offlineReason = null;
+        }
         accepted = current;
         subscriptions.retain(accepted::uses);
         accepted.accept(cache);

@@ -86,7 +86,7 @@ final class Subscriptions implements AutoCloseable {
         // Entries that arrive after the timeout are ordinary changes.
         if (!await(subscription, settings.patience()) && !mayBeEmpty) {
             subscription.close();
-            throw unreachable();
+            throw importFailure(subscription.lastError().orElse(null));
         }
         return subscription;
     }
@@ -113,7 +113,12 @@ final class Subscriptions implements AutoCloseable {
         }
     }
 
-    private StoreException unreachable() {
+    private StoreException importFailure(@Nullable StoreException cause) {
+        if (cause != null
+                && (cause.code() == ErrorCode.PERMISSION_DENIED || cause.code() == ErrorCode.UNAUTHENTICATED)) {
+            return new StoreException(
+                    cause.code(), "cannot import the configuration from Store: " + cause.getMessage(), Map.of(), cause);
+        }
         return new StoreException(
                 ErrorCode.DEADLINE_EXCEEDED,
                 "cannot import the configuration from Store: no response from " + String.join(",", client.endpoints())
@@ -121,7 +126,8 @@ final class Subscriptions implements AutoCloseable {
                         + " store.endpoints and store.ca; store.config.patience sets how long to wait. To start without"
                         + " a cluster, set store.enabled=false, import \"optional:store:\", or set store.config.cache,"
                         + " which works once the application has started with a cluster."
-                        + " In a test, use @AutoConfigureStore from store-testing.");
+                        + " In a test, use @AutoConfigureStore from store-testing."
+                        + (cause == null ? "" : " Last error: " + cause.getMessage()));
     }
 
     /** Closes all other subscriptions, which removes the application from the rollout status of their entries. */
