@@ -7,15 +7,16 @@
 import { lineEndings } from "../../core/characters.js";
 import { splitLines } from "../../core/line-diff.js";
 import { firstMarker, markConflict, resolveAll } from "./conflicts.js";
-import { indentation, outline } from "./outline.js";
+import { indentation, MAX_DEPTH, outline } from "./outline.js";
+import { spellDifferently } from "./spellings.js";
 
 /** @typedef {import("./entry.js").Format} Format */
 /** @typedef {import("./outline.js").Block} Block */
 /** @typedef {string | import("./conflicts.js").Sides} Piece merged text, or a conflict */
 /** @typedef {string[][]} Versions the lines of the base, of this user's edit and of the other edit */
 
-/** Deeper blocks are merged as a whole. This bounds the time and the stack. */
-const MAX_DEPTH = 32;
+/** An XML element that identifies its parent, such as `<name>` or `<artifactId>`. */
+const XML_IDENTITY = /^<[\w:.-]*(?:name|id|key|host)[\s>]/i;
 
 /**
  * Applies the changes of both sides. Where that is not certainly right, the result has both between conflict markers.
@@ -29,7 +30,7 @@ export function mergeText(base, mine, theirs, format) {
     if (taken !== undefined) return taken;
     const versions = [base, resolveAll(mine, "mine"), theirs].map(splitLines);
     const comparable = format && !firstMarker(mine) && agree([mine, theirs].map(lineEndings));
-    const merged = comparable ? mergeLevel(versions, format, 0) : undefined;
+    const merged = comparable && !spellDifferently(versions, format) ? mergeLevel(versions, format, 0) : undefined;
     const pieces = merged && !revivesLine(versions, merged) ? merged : conflict(versions);
     const lineBreak = lineEndings(mine) === "CRLF" ? "\r\n" : "\n";
     return pieces.map((piece) => (typeof piece === "string" ? piece : markConflict(piece, lineBreak))).join("");
@@ -59,6 +60,8 @@ function mergeLevel(versions, format, depth) {
     if (depth > MAX_DEPTH || !agree(versions.map(indentation))) return conflict(versions);
     const outlines = outline(versions, format);
     if (mayAddSameItem(outlines)) return conflict(versions);
+    // Any element below the root may be the only item of a list, which one side has replaced.
+    if (format === "xml" && depth > 1 && !agree(outlines.map(xmlIdentity))) return conflict(versions);
     let from = [0, 0, 0];
     /** @param {number[]} to */
     const gap = (to) =>
@@ -134,6 +137,11 @@ function mayAddSameItem(outlines) {
             ),
     );
     return [...mine].some(([line, name]) => !base.has(line) && theirs.has(line) && theirs.get(line) !== name);
+}
+
+/** @param {Block[]} children */
+function xmlIdentity(children) {
+    return children.flatMap(({ name, lines }) => (XML_IDENTITY.test(name ?? "") ? lines : [])).join("");
 }
 
 /**

@@ -11,6 +11,9 @@
  * @property {number} [header] the number of lines before its children; absent if it must be merged as a whole
  */
 
+/** Deeper blocks are merged as a whole. This bounds the time and the stack. */
+export const MAX_DEPTH = 32;
+
 const COMMENT = /^\s*(?:#|$)/;
 const DOCUMENT = /^[#!]?---(?:\s|$)/;
 const SECTION = /^\s*\[\[?([^[\],]+)\]\]?\s*(?:[#;]|$)/;
