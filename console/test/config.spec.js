@@ -94,6 +94,9 @@ test("a publishing conflict shows both changes and loses neither", async ({ page
     await expectAccessible(page);
     await button(dialog, "Publish").click();
     await expect(dialog.getByRole("alert")).toContainText("Resolve the conflict at line 1");
+    await button(dialog, "Cancel").click();
+    await button(page, "Review and publish").click();
+    await expect(dialog.getByLabel("Reason")).toHaveValue("raise a");
     await button(conflict, "Keep mine").click();
     await button(dialog, "Publish").click();
     await expect(page.getByText("Published version 4.")).toBeVisible();

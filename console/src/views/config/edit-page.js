@@ -50,6 +50,8 @@ class EditPage extends EntryPart {
         { keep: true },
     );
     #stored = true;
+    /** Outlasts a review that the user cancels to go on editing. */
+    #reason = "";
     #reviewing = false;
     /** The text of the labels field, which is rewritten only when something other than typing changes the labels. */
     #labelText = "";
@@ -129,6 +131,8 @@ class EditPage extends EntryPart {
         const { namespace, key } = this.target;
         this.#reviewing = true;
         const published = await reviewDraft(key, this.draft, {
+            reason: this.#reason,
+            onReason: (reason) => (this.#reason = reason),
             onChange: (draft) => this.isConnected && this.#keep(draft),
         });
         this.#reviewing = false;

@@ -14,11 +14,15 @@ const AUTHOR_KEY = "store.author";
 /**
  * Asks for the reason of a change. A user who is not signed in can also give a name for the history. The node checks the
  * lengths, because `maxlength` would silently cut off pasted text.
+ * @param {string} [reason]
+ * @param {(reason: string) => void} [onInput]
  */
-export function reasonFields(reason = "") {
+export function reasonFields(reason = "", onInput) {
+    /** @param {Event} event */
+    const typed = (event) => onInput?.(/** @type {HTMLInputElement} */ (event.target).value);
     const author = html`<input name="author" autocomplete="name" value=${localStorage.getItem(AUTHOR_KEY) ?? ""} />`;
     return html`<div class="config-reason">
-        ${field("Reason", html`<input name="reason" required pattern=".*\\S.*" autocomplete="off" placeholder="Shown in the history" value=${reason} />`)}
+        ${field("Reason", html`<input name="reason" required pattern=".*\\S.*" autocomplete="off" placeholder="Shown in the history" value=${reason} @input=${typed} />`)}
         ${identity.value?.principal === "anonymous" ? field("Author (optional)", author) : nothing}
     </div>`;
 }

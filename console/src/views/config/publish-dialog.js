@@ -16,6 +16,12 @@ import { fieldConflicts, rebase, resolveField } from "./rebase.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
 /** @typedef {import("./entry.js").Key} Key */
+/**
+ * @typedef {object} Options
+ * @property {string} [reason]
+ * @property {(reason: string) => void} [onReason] receives the reason as the user types it
+ * @property {(draft: Draft) => void} [onChange] receives the draft after each merge
+ */
 
 /** The dialog offers a choice for this many conflicts at a time. */
 const CONFLICTS_SHOWN = 10;
@@ -38,7 +44,7 @@ export async function reviewAndPublish({ key, text, base, reason }) {
 /**
  * @param {Key} key
  * @param {Draft} draft
- * @param {{reason?: string, onChange?: (draft: Draft) => void}} options `onChange` receives the draft after each merge
+ * @param {Options} options
  * @returns {Promise<{version: string, canary: boolean} | undefined>}
  */
 export function reviewDraft(key, draft, options) {
@@ -62,7 +68,7 @@ class Review {
     /**
      * @param {Key} key
      * @param {Draft} draft
-     * @param {{reason?: string, onChange?: (draft: Draft) => void}} options
+     * @param {Options} options
      */
     constructor(key, draft, options) {
         this.#key = key;
@@ -167,7 +173,7 @@ class Review {
         ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
         ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
         ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
-        ${reasonFields(this.#options.reason)} ${this.#audience()}`;
+        ${reasonFields(this.#options.reason, this.#options.onReason)} ${this.#audience()}`;
     }
 
     /** @param {number} conflicts */
