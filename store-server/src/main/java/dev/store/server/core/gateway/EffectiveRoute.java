@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * configuration and {@code explain} are both derived from it, so they agree.
  *
  * @param position such as {@code hosts[0].routes[1]}
+ * @param limitedBefore the number of the host's earlier routes that have rate limits
  */
-public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute route, String position) {
+public record EffectiveRoute(
+        GatewaySpec gateway, GatewayHost host, GatewayRoute route, String position, int limitedBefore) {
 
     /** In {@code jwt}, admits requests without a token. */
     public static final String NO_TOKEN = "none";
@@ -50,9 +52,15 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
     /** The routes of one host, in order. */
     public static List<EffectiveRoute> of(GatewaySpec gateway, int hostIndex) {
         GatewayHost host = gateway.getHosts(hostIndex);
-        return IntStream.range(0, host.getRoutesCount())
-                .mapToObj(i -> new EffectiveRoute(gateway, host, host.getRoutes(i), position(hostIndex, i)))
-                .toList();
+        List<EffectiveRoute> routes = new ArrayList<>();
+        int limited = 0;
+        for (GatewayRoute each : host.getRoutesList()) {
+            routes.add(new EffectiveRoute(gateway, host, each, position(hostIndex, routes.size()), limited));
+            if (each.getRateLimitsCount() > 0) {
+                limited++;
+            }
+        }
+        return List.copyOf(routes);
     }
 
     /** The routes of all hosts. */
@@ -118,7 +126,9 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
     /** The rate limits of the route, its host and the gateway, which all apply. */
     public List<Limit> limits() {
         List<Limit> limits = new ArrayList<>();
-        add(limits, host.getNames(0) + "/" + label(), 0, route.getRateLimitsList());
+        // A new bucket name refills buckets, so it must not depend on other hosts or on routes without limits.
+        String own = route.getName().isEmpty() ? "@" + limitedBefore : "/" + route.getName();
+        add(limits, host.getNames(0) + own, 0, route.getRateLimitsList());
         add(limits, host.getNames(0), 1, host.getRateLimitsList());
         add(limits, "", 2, gateway.getRateLimitsList());
         return limits;
@@ -217,7 +227,7 @@ public record EffectiveRoute(GatewaySpec gateway, GatewayHost host, GatewayRoute
                 .setName(label())
                 .addAllMatches(matches)
                 .build();
-        return new EffectiveRoute(gateway, host, bare, position);
+        return new EffectiveRoute(gateway, host, bare, position, limitedBefore);
     }
 
     /** The part of a route that traffic policies also have. */

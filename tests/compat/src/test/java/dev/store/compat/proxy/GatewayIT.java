@@ -434,6 +434,10 @@ class GatewayIT {
         mesh.publish("store.traffic", "web", "route: {responseHeaders: {set: {x-changed: yes}}}");
         gateway.envoy().await("new routes", () -> gateway.get("/free").headers().containsKey("x-changed"));
         assertThat(status("/a")).as("new routes refill no bucket").isEqualTo(429);
+        gateway.change(limits.replace("  routes:\n", "  routes:\n  - {match: {path: /new}, response: {status: 201}}\n")
+                .replace("hosts:\n", "hosts:\n- {name: new.test, route: {response: {body: ok}}}\n"));
+        gateway.envoy().await("the new route", () -> status("/new") == 201);
+        assertThat(status("/a")).as("a new position refills no bucket").isEqualTo(429);
     }
 
     @Test

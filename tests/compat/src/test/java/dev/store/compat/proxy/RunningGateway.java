@@ -67,6 +67,11 @@ final class RunningGateway {
                         && envoy.admin("/stats?filter=total_listeners_warming").contains(": 0"));
     }
 
+    /** Publishes a version that keeps the current listener, without waiting for the proxy. */
+    void change(String yaml) {
+        mesh.publish("store.gateway", name, yaml + "listener: {address: 127.0.0.1, port: " + port + "}");
+    }
+
     /** Sends a GET for the host {@code shop.test}, with headers that are given as names and values in turn. */
     RawHttp.Head get(String path, String... headers) {
         return RawHttp.get(port, "shop.test", path, headers);
