@@ -235,7 +235,8 @@ test("the largest content keeps its byte order mark, CRLF and control characters
     await open("config", { entry, tab: "edit" });
     await page.getByRole("textbox", { name: "Content" }).focus();
     await page.keyboard.press("ControlOrMeta+End");
-    await page.keyboard.type("z\n");
+    // The letter comes last: on a loaded machine, an Enter that follows it at once can be applied before it.
+    for (const pressed of ["Enter", "ArrowLeft", "z"]) await page.keyboard.press(pressed);
     await page
         .locator("input[type=file]")
         .setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: Buffer.from([0x89, 0xff]) });
