@@ -94,6 +94,9 @@ test("a publishing conflict shows both changes and loses neither", async ({ page
     await expectAccessible(page);
     await button(dialog, "Publish").click();
     await expect(dialog.getByRole("alert")).toContainText("Resolve the conflict at line 1");
+    await button(dialog, "Cancel").click();
+    await button(page, "Review and publish").click();
+    await expect(dialog.getByLabel("Reason")).toHaveValue("raise a");
     await button(conflict, "Keep mine").click();
     await button(dialog, "Publish").click();
     await expect(page.getByText("Published version 4.")).toBeVisible();
@@ -232,7 +235,8 @@ test("the largest content keeps its byte order mark, CRLF and control characters
     await open("config", { entry, tab: "edit" });
     await page.getByRole("textbox", { name: "Content" }).focus();
     await page.keyboard.press("ControlOrMeta+End");
-    await page.keyboard.type("z\n");
+    // The letter comes last: on a loaded machine, an Enter that follows it at once can be applied before it.
+    for (const pressed of ["Enter", "ArrowLeft", "z"]) await page.keyboard.press(pressed);
     await page
         .locator("input[type=file]")
         .setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: Buffer.from([0x89, 0xff]) });
