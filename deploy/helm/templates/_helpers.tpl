@@ -1,17 +1,22 @@
 {{/* `helm upgrade --reuse-values` omits the defaults of values that the installed chart lacked, so templates accept their absence. */}}
 
+{{- define "store.defaultName" -}}
+{{ ternary .Release.Name (printf "%s-store" .Release.Name) (contains "store" .Release.Name) }}
+{{- end -}}
+
 {{/* The prefix of all object names. The limit leaves room for the suffixes that the chart and Kubernetes append. */}}
 {{- define "store.name" -}}
-{{- $name := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-store" .Release.Name) (contains "store" .Release.Name)) -}}
+{{- $name := .Values.fullnameOverride | default (include "store.defaultName" .) -}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" $name) -}}
 {{- fail (printf "the release name or fullnameOverride gives the name %q (expected: at most 40 of a-z, 0-9 and '-', starting with a letter)" $name) -}}
 {{- end -}}
 {{- $name -}}
 {{- end -}}
 
-{{/* Takes (list $ COMPONENT). */}}
+{{/* Takes (list $ COMPONENT). Two copies of the chart in one release differ only in fullnameOverride. */}}
 {{- define "store.selector" -}}
-app.kubernetes.io/name: store
+{{- $name := include "store.name" (first .) -}}
+app.kubernetes.io/name: {{ eq $name (include "store.defaultName" (first .)) | ternary "store" (quote $name) }}
 app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end -}}

@@ -67,7 +67,7 @@ class ChartValuesIT {
                         render(
                                 "enabled=true,fullnameOverride=registry,podLabels.a=x,backup.podAnnotations.b=x,sync.podLabels.c=x,sync.setup.podAnnotations.d=x"))
                 .contains("name: registry-members")
-                .doesNotContain("shop-store")
+                .doesNotContain("shop-store", "app.kubernetes.io/name: store")
                 .containsOnlyOnce("\"a\": \"x\"")
                 .containsOnlyOnce(" b: x")
                 .containsOnlyOnce(" d: x")
