@@ -97,6 +97,7 @@ final class ConfigMirror implements Reconciler {
             return;
         }
         problems.about(map);
+        Labels.warnOfIgnored(map, problems);
         String group = group(map);
         if (!Names.isConfigName(group) || !NamePatterns.anyMatch(context.options().configGroups, group)) {
             unwatch(key);

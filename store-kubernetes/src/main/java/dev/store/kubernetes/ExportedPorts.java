@@ -137,14 +137,31 @@ final class ExportedPorts {
                 .filter(protocol -> !protocol.isEmpty())
                 .distinct()
                 .toList();
+        boolean mixed = protocols.size() > 1
+                || (name.equals(defaultName)
+                        && transport.equals("TCP")
+                        && protocols.stream().anyMatch(this::firstPortImpliesAnother));
         return first.toBuilder()
                 .setNumber(published.getOrDefault(name, first.getNumber()))
-                .setProtocol(protocols.size() > 1 ? "tcp" : String.join("", protocols))
+                .setProtocol(mixed ? "tcp" : String.join("", protocols))
                 .build();
+    }
+
+    /** Whether a first port declares no protocol, and has the name of another one. */
+    private boolean firstPortImpliesAnother(String protocol) {
+        return instances.stream()
+                .map(ExportedInstance::firstPort)
+                .filter(port -> port.getProtocol().isEmpty())
+                .map(port -> Protocols.ofName(port.getName()))
+                .anyMatch(implied -> !implied.isEmpty() && !implied.equals(protocol));
     }
 
     /** Prefers a port that callers already use. */
     private String chooseDefault() {
+        String current = published.keySet().stream().findFirst().orElse("");
+        if (current.matches(DEFAULT + "-[0-9]+") && named(current).findAny().isEmpty()) {
+            return current;
+        }
         String neutral = isAlwaysFirst(DEFAULT) ? DEFAULT : unusedName();
         if (published.containsKey(neutral)) {
             return neutral;

@@ -5,6 +5,8 @@ import com.google.common.primitives.Ints;
 import dev.store.api.Limits;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressServiceBackend;
+import io.fabric8.kubernetes.api.model.networking.v1.ServiceBackendPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,6 +67,16 @@ record ImportSettings(Service service) {
         return service.getSpec().getPorts().stream()
                 .sorted(Comparator.comparing(port -> !isChosen(port)))
                 .toList();
+    }
+
+    /** Whether an Ingress backend is this Service, and its chosen port if it has one. */
+    boolean isBackend(IngressServiceBackend backend) {
+        ServiceBackendPort target = backend.getPort();
+        return service.getMetadata().getName().equals(backend.getName())
+                && ports().stream()
+                        .filter(this::isChosen)
+                        .allMatch(port -> port.getPort().equals(target.getNumber())
+                                || (target.getName() != null && target.getName().equals(port.getName())));
     }
 
     /** Leaves out the items of the other IP family, unless the chosen family has none. Host names stay. */

@@ -27,14 +27,14 @@ final class IngressHosts {
     private IngressHosts() {}
 
     /** Returns the port of each host. A route without a host has the addresses of its load balancer. */
-    static Map<String, Port> of(String service, List<Ingress> ingresses) {
+    static Map<String, Port> of(ImportSettings settings, List<Ingress> ingresses) {
         Map<String, Port> hosts = new TreeMap<>();
         for (Ingress ingress : ingresses) {
             IngressBackend fallback = ingress.getSpec().getDefaultBackend();
             List<IngressRule> rules = ingress.getSpec().getRules();
             for (IngressRule rule : rules.isEmpty() ? List.of(new IngressRule()) : rules) {
                 String host = Objects.requireNonNullElse(rule.getHost(), "");
-                if (host.startsWith("*") || !leadsTo(service, rule, fallback)) {
+                if (host.startsWith("*") || !leadsTo(settings, rule, fallback)) {
                     continue;
                 }
                 if (host.isEmpty()) {
@@ -47,7 +47,7 @@ final class IngressHosts {
         return hosts;
     }
 
-    private static boolean leadsTo(String service, IngressRule rule, @Nullable IngressBackend fallback) {
+    private static boolean leadsTo(ImportSettings settings, IngressRule rule, @Nullable IngressBackend fallback) {
         return Stream.ofNullable(rule.getHttp())
                 .flatMap(http -> http.getPaths().stream())
                 .filter(path -> !"Exact".equals(path.getPathType())
@@ -56,7 +56,7 @@ final class IngressHosts {
                 .findFirst()
                 .or(() -> Optional.ofNullable(fallback))
                 .map(IngressBackend::getService)
-                .filter(backend -> service.equals(backend.getName()))
+                .filter(settings::isBackend)
                 .isPresent();
     }
 

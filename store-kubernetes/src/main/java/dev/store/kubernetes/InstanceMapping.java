@@ -98,9 +98,9 @@ final class InstanceMapping {
                 mapping.replacePods(mapping.loadBalancers(), "the load balancer has no address yet");
             case ImportSettings.INGRESS ->
                 mapping.replacePods(
-                        Maps.transformValues(
-                                IngressHosts.of(service.getMetadata().getName(), related.ingresses()), List::of),
-                        "no Ingress with a host or an address routes the path / to this Service");
+                        Maps.transformValues(IngressHosts.of(mapping.settings, related.ingresses()), List::of),
+                        "no Ingress with a host or an address routes the path / to this Service"
+                                + (Labels.annotation(service, Labels.PORT).isEmpty() ? "" : "'s chosen port"));
             default -> {}
         }
         return mapping.byId;
@@ -191,7 +191,11 @@ final class InstanceMapping {
                     "the endpoint " + endpoint.getAddresses().get(0) + " has no node with an "
                             + String.join(" or ", addressTypes));
         }
+        // With both families, a pod has two endpoints, and each contributes the node's address of its own family.
+        String podFamily = family(endpoint.getAddresses().get(0));
         return settings.ofOneFamily(addresses, InstanceMapping::family).stream()
+                .sorted(Comparator.comparing(
+                        (String address) -> !family(address).equals(podFamily)))
                 .findFirst()
                 .map(address -> instance(name, address, servicePorts(ServicePort::getNodePort)));
     }

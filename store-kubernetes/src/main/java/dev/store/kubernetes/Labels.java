@@ -2,6 +2,7 @@ package dev.store.kubernetes;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Set;
 
 /** The Kubernetes labels and annotations that the sync reads and writes. A missing one reads as the empty string. */
 final class Labels {
@@ -37,6 +38,22 @@ final class Labels {
     static final String SLICE_SERVICE = "kubernetes.io/service-name";
     static final String SLICE_MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
+    private static final Set<String> ANNOTATIONS = Set.of(
+            SERVICE,
+            ADDRESS,
+            IP_FAMILY,
+            PORT,
+            TAGS,
+            WEIGHT,
+            VERSION_LABEL,
+            FORMATS,
+            GROUP,
+            PRUNE,
+            OWNER,
+            SOURCE,
+            KEYS,
+            REFRESHED);
+
     private Labels() {}
 
     static String label(HasMetadata object, String name) {
@@ -50,5 +67,16 @@ final class Labels {
     /** Whether the user has allowed deletions for a mirrored ConfigMap. */
     static boolean prunes(ConfigMap map) {
         return annotation(map, PRUNE).equals("true");
+    }
+
+    /** Reports mistyped annotations. They do not stop the sync, because a newer version may know them. */
+    static void warnOfIgnored(HasMetadata object, Problems problems) {
+        object.getMetadata().getAnnotations().forEach((name, value) -> {
+            if (name.startsWith(PREFIX) && !name.startsWith(META_PREFIX) && !ANNOTATIONS.contains(name)) {
+                problems.warn("AnnotationIgnored", "the annotation " + name + " is unknown; check its spelling", "");
+            } else if (name.equals(PRUNE) && !value.equals("true") && !value.equals("false")) {
+                problems.warn("AnnotationIgnored", PRUNE + " must be true or false", "");
+            }
+        });
     }
 }

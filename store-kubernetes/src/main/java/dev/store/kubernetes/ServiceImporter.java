@@ -123,6 +123,7 @@ final class ServiceImporter implements Reconciler {
         boolean defaultNameTaken = false;
         for (Service service : oldestFirst) {
             problems.about(service);
+            Labels.warnOfIgnored(service, problems);
             boolean defaultName = Labels.annotation(service, Labels.SERVICE).isEmpty();
             Optional<String> mistake = new ImportSettings(service).mistake();
             if (mistake.isPresent()) {

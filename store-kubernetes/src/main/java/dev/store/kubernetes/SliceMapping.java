@@ -53,6 +53,8 @@ final class SliceMapping {
                 .list(port -> Protocols.transport(port) + port.getNumber(), problems).stream()
                         .map(port -> servicePort(port, existing.get(port.getName())))
                         .toList();
+        ports.forEach(port -> existing.remove(port.getName()));
+        existing.values().forEach(removed -> keepNodePort(removed, ports));
         return new ServiceBuilder()
                 .withMetadata(metadata)
                 .withNewSpec()
@@ -61,6 +63,17 @@ final class SliceMapping {
                 .withPorts(ports)
                 .endSpec()
                 .build();
+    }
+
+    /** Kubernetes would give a renamed port a new node port. */
+    private static void keepNodePort(ServicePort removed, List<ServicePort> ports) {
+        for (ServicePort port : ports) {
+            if (port.getNodePort() == null
+                    && port.getPort().equals(removed.getPort())
+                    && port.getProtocol().equals(removed.getProtocol())) {
+                port.setNodePort(removed.getNodePort());
+            }
+        }
     }
 
     /** Keeps the fields that Store has no value for, such as a node port. */

@@ -61,15 +61,37 @@ class ExportMappingTest {
     }
 
     @Test
-    void defaultPortKeepsItsNumberWhenItIsRenamed() {
+    void defaultPortKeepsItsNumbersWhenItIsRenamed() {
         Port.Builder port =
                 add("10.0.0.1", 8080).getInstanceBuilder().getPortsBuilder(0).setName("http");
         Service edited = service(null);
         edited.getSpec().getPorts().get(0).setPort(80);
+        edited.getSpec().getPorts().get(0).setNodePort(30080);
         port.setName("web");
         assertThat(service(edited).getSpec().getPorts())
-                .extracting(each -> each.getName() + ":" + each.getPort())
-                .containsExactly("web:80");
+                .extracting(each -> each.getName() + ":" + each.getPort() + ":" + each.getNodePort())
+                .containsExactly("web:80:30080");
+    }
+
+    @Test
+    void portThatReachesHttpAndGrpcHasNoAppProtocol() {
+        add("10.0.0.1", 80).getInstanceBuilder().getPortsBuilder(0).setProtocol("grpc");
+        Service before = service(null);
+        assertThat(before.getSpec().getPorts().get(0).getAppProtocol()).isEqualTo("grpc");
+        add("10.0.0.2", 81).getInstanceBuilder().getPortsBuilder(0).setName("http");
+        assertThat(service(before).getSpec().getPorts().get(0).getAppProtocol()).isNull();
+    }
+
+    @Test
+    void addedFirstPortStaysWhenTheNameDefaultBecomesFree() {
+        add("10.0.0.1", 80).getInstanceBuilder().getPortsBuilder(0).setName("http");
+        Instance.Builder other = add("10.0.0.2", 90).getInstanceBuilder();
+        other.getPortsBuilder(0).setName("grpc");
+        other.addPortsBuilder().setName("default").setNumber(99);
+        Service before = service(null);
+        other.removePorts(1);
+        assertThat(service(before).getSpec().getPorts().get(0))
+                .isEqualTo(before.getSpec().getPorts().get(0));
     }
 
     @Test

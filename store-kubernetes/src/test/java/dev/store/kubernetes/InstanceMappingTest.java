@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressServiceBackend;
+import io.fabric8.kubernetes.api.model.networking.v1.ServiceBackendPort;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the mapping from Kubernetes endpoints to Store instances. */
@@ -92,6 +97,42 @@ class InstanceMappingTest {
         service.getMetadata().getAnnotations().put(Labels.IP_FAMILY, "both");
         assertThat(InstanceMapping.map(service, List.of(v4, v6), RelatedObjects.NONE, "east", new Problems()))
                 .hasSize(2);
+
+        service.getMetadata().getAnnotations().put(Labels.ADDRESS, "node-port");
+        Node node = new NodeBuilder()
+                .withNewStatus()
+                .addNewAddress("10.1.0.1", "InternalIP")
+                .addNewAddress("fd01::1", "InternalIP")
+                .endStatus()
+                .build();
+        RelatedObjects related = new RelatedObjects(name -> Optional.empty(), name -> Optional.of(node), List.of());
+        assertThat(InstanceMapping.map(service, List.of(v4, v6), related, "east", new Problems())
+                        .values())
+                .extracting(each -> each.instance().getAddress())
+                .containsExactly("10.1.0.1", "fd01::1");
+    }
+
+    @Test
+    void ingressMustLeadToTheChosenPort() {
+        List<IngressServiceBackend> backends = List.of(
+                new IngressServiceBackend("web", new ServiceBackendPort("http", null)),
+                new IngressServiceBackend("web", new ServiceBackendPort(null, 80)),
+                new IngressServiceBackend("web", new ServiceBackendPort("metrics", null)));
+        ImportSettings settings = new ImportSettings(service);
+        assertThat(backends).allMatch(settings::isBackend);
+        service.getMetadata().getAnnotations().put(Labels.PORT, "http");
+        assertThat(backends.stream().map(settings::isBackend)).containsExactly(true, true, false);
+    }
+
+    @Test
+    void mistypedAnnotationIsOnlyAWarning() {
+        service.getMetadata()
+                .setAnnotations(Map.of(
+                        "store.dev/adress", "pod", Labels.PRUNE, "yes", "store.dev/meta-a", "b", Labels.TAGS, "a"));
+        Problems problems = new Problems();
+        Labels.warnOfIgnored(service, problems);
+        assertThat(problems.all()).hasSize(2);
+        assertThat(problems.needsRetry()).isFalse();
     }
 
     @Test
