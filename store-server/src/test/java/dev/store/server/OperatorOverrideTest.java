@@ -157,7 +157,8 @@ class OperatorOverrideTest {
         Registration own = Registration.of("own", "h", "i").address("10.0.0.1");
         try (StoreClient client = StoreClient.connect(node(0).clientEndpoint())) {
             client.services().register(own).join().drain().join();
-            RegisteredInstance second = client.services().register(own).join();
+            RegisteredInstance second =
+                    client.services().register(own.persistent()).join();
             assertThat(shown("own").getDraining()).isFalse();
             client.services().drain("own", "h", "i", true).join();
             second.close();

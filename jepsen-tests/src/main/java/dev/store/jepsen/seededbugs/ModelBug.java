@@ -93,8 +93,8 @@ enum ModelBug {
             "registry",
             server(
                     "service/discovery/registry/ServiceRegistry",
-                    "return registration.isEmpty()\n",
-                    "return !registration.isBlank() || registration.isEmpty()\n")),
+                    "return registration.isEmpty() ?",
+                    "return !registration.isBlank() || registration.isEmpty() ?")),
     /**
      * Starting instances count as failed, which triggers protection (the panic threshold) and sends calls to all
      * instances.

@@ -171,19 +171,32 @@ public final class ServicesClient {
 
     /**
      * Starts or stops draining an instance, as an operator: the drain outlasts the instance's restarts, unless this client
-     * deregisters it. An application drains itself with {@link RegisteredInstance#drain}.
+     * sends its heartbeats or deregisters it.
      */
     public CompletableFuture<Void> drain(String service, String node, String id, boolean draining) {
-        return update(UpdateInstanceRequest.newBuilder()
+        return updateByName(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))
                 .setDraining(draining));
     }
 
     /** Changes the load-balancing weight of an instance, 1 to 6,553,500. It lasts as long as a {@link #drain}. */
     public CompletableFuture<Void> weight(String service, String node, String id, int weight) {
-        return update(UpdateInstanceRequest.newBuilder()
+        return updateByName(UpdateInstanceRequest.newBuilder()
                 .setRef(ref(service, node, id))
                 .setWeight(weight));
+    }
+
+    /** A change of an instance that this client keeps alive is the application's own. Ending a drain ends any drain. */
+    private CompletableFuture<Void> updateByName(UpdateInstanceRequest.Builder change) {
+        RegisteredInstance own = own().find(change.getRef());
+        if (own == null || !own.ephemeral() || (change.hasDraining() && !change.getDraining())) {
+            return update(change);
+        }
+        return update(change.clone().setRef(own.ref()))
+                .exceptionallyCompose(
+                        failure -> GrpcErrors.fromGrpc(failure).details().containsKey("replaced")
+                                ? update(change)
+                                : CompletableFuture.failedFuture(GrpcErrors.unwrap(failure)));
     }
 
     CompletableFuture<Void> update(UpdateInstanceRequest.Builder change) {

@@ -2,6 +2,8 @@ package dev.store.cli.call;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.store.api.v1.ConfigAcknowledgeRequest;
+import dev.store.api.v1.ConfigAcknowledgeResponse;
 import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigBrowseResponse;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -123,5 +125,9 @@ public final class ConfigMethods {
 
     private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> responses) {
         return new Method<>("/store.v1.Config/" + name, responses, Method.Effect.IDEMPOTENT_WRITE);
+    }
+
+    public static Method<ConfigAcknowledgeRequest, ConfigAcknowledgeResponse> acknowledge() {
+        return read("Acknowledge", ConfigAcknowledgeResponse.parser());
     }
 }

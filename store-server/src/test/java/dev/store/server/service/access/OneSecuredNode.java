@@ -27,19 +27,21 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for tests on one node that enforces access control and has an administrator. */
 abstract class OneSecuredNode extends OneNode {
     static final String PASSWORD = "correct horse";
 
-    private static @Nullable String administrator;
+    private static final Map<Class<?>, String> ADMINISTRATORS = new ConcurrentHashMap<>();
 
     @BeforeEach
     void secure() {
-        if (administrator == null || !node().server().replica().access().users().containsKey("root")) {
+        if (!ADMINISTRATORS.containsKey(getClass())
+                || !node().server().replica().access().users().containsKey("root")) {
             AccessGrpc.AccessBlockingStub open = AccessGrpc.newBlockingStub(node().channel());
             // The feature level is known only a moment after the start.
             TestCluster.awaitServed("the first user", () -> open.changeUser(user("root", "administrator")));
@@ -47,12 +49,12 @@ abstract class OneSecuredNode extends OneNode {
             open.setAccessMode(SetAccessModeRequest.newBuilder()
                     .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                     .build());
-            administrator = token;
+            ADMINISTRATORS.put(getClass(), token);
         }
     }
 
     final String administrator() {
-        return String.valueOf(administrator);
+        return String.valueOf(ADMINISTRATORS.get(getClass()));
     }
 
     /** The access service for the administrator. */

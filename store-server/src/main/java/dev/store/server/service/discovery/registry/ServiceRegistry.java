@@ -365,11 +365,8 @@ public final class ServiceRegistry {
     }
 
     public CompletableFuture<CommandResult> deleteService(Caller caller, String service) {
-        RecordCommand command = RecordCommand.by(caller);
-        if (supportsOverrides()) {
-            command.deleteAll(RecordKey.of(RecordKind.OVERRIDE, service));
-        }
-        return records.commitAndAwaitViews(command.whenNoneStartsWith(InstanceKey.instanceRecords(service))
+        return records.commitAndAwaitViews(RecordCommand.by(caller)
+                        .whenNoneStartsWith(InstanceKey.instanceRecords(service))
                         .delete(InstanceKey.serviceRecord(service))
                         .build())
                 .thenApply(result -> {
@@ -379,7 +376,23 @@ public final class ServiceRegistry {
                                 "service: " + service + " has instances (expected: none; deregister them first)");
                     }
                     return result;
-                });
+                })
+                .thenCompose(
+                        result -> deleteOverrides(caller.namespace(), service).thenApply(done -> result));
+    }
+
+    /** A job deletes them, because the caller needs only {@code manage} on the service, and these records need {@code write}. */
+    private CompletableFuture<?> deleteOverrides(String namespace, String service) {
+        boolean any = view.overrides().all().keySet().stream()
+                .anyMatch(key -> key.namespace().equals(namespace)
+                        && key.instance().service().equals(service));
+        return !any
+                ? CompletableFuture.completedFuture(false)
+                : records.commitAndAwaitViews(
+                        RecordCommand.by(Caller.job("instances").in(namespace))
+                                .whenNoneStartsWith(InstanceKey.instanceRecords(service))
+                                .deleteAll(RecordKey.of(RecordKind.OVERRIDE, service))
+                                .build());
     }
 
     /**
