@@ -176,8 +176,9 @@ public record Distribution(Path home) {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=0");
 
-    /** Matches the line of {@code bin/store} that sets a server's default memory flags. */
-    private static final Pattern FLAGS = Pattern.compile("^ *memory=\\((-X.+)\\)$", Pattern.MULTILINE);
+    /** Matches the line of {@code bin/store} that sets a server's default memory flags. Only a server sizes direct memory. */
+    private static final Pattern FLAGS =
+            Pattern.compile("^ *memory=\\((-X.+MaxDirectMemorySize.+)\\)$", Pattern.MULTILINE);
 
     /**
      * The command line that starts the server's main class. The caller appends the arguments.
@@ -218,15 +219,15 @@ public record Distribution(Path home) {
 
     private List<String> productMemory() {
         try {
-            List<String> flags = FLAGS.matcher(Files.readString(command()))
+            List<String> lines = FLAGS.matcher(Files.readString(command()))
                     .results()
-                    .flatMap(line -> Stream.of(line.group(1).split(" ", -1)))
+                    .map(line -> line.group(1))
                     .toList();
-            if (flags.isEmpty()) {
-                throw new HarnessException(
-                        command() + ": no line memory=(…) (expected: one, with the flags of a server)");
+            if (lines.size() != 1) {
+                throw new HarnessException(command() + ": " + lines.size()
+                        + " lines memory=(…) with the flags of a server (expected: one)");
             }
-            return flags;
+            return List.of(lines.get(0).split(" ", -1));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + command(), e);
         }
