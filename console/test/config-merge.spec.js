@@ -97,9 +97,10 @@ test("a merge of plain lines without a conflict equals that of git", () => {
 
 test("changes that depend on each other are a conflict, and each choice restores its side", () => {
     const hosts = (names, off) => [...names].map((name) => `- host: ${name}\n  enabled: ${name !== off}\n`).join("");
-    const xml = (id, port) => `<r>\n<s>\n<id>${id}</id>\n<tls/>\n<port>${port}</port>\n</s>\n</r>\n`;
+    const xml = (id, port) => `<r>\n<s>\n<url>${id}</url>\n<tls/>\n<port>${port}</port>\n</s>\n</r>\n`;
     const cases = {
         "replaced element": ["xml", xml("a", 1), xml("a", 2), xml("b", 1)],
+        "replaced element with a wrapped value": ["xml", xml("\na\n", 1), xml("\na\n", 2), xml("\nb\n", 1)],
         "dotted and nested": ["yaml", "a:\ns:\n  h: 1\n", "s.p: 1\na:\ns:\n  h: 1\n", "a:\ns:\n  h: 1\n  p: 2\n"],
         "kebab and camel case": ["properties", "a=1\n", "max-size=1\na=1\n", "a=1\nmaxSize=2\n"],
         "escaped key": ["properties", "a=1\n", "\\u0078=1\na=1\n", "a=1\nx=2\n"],

@@ -15,9 +15,6 @@ import { spellDifferently } from "./spellings.js";
 /** @typedef {string | import("./conflicts.js").Sides} Piece merged text, or a conflict */
 /** @typedef {string[][]} Versions the lines of the base, of this user's edit and of the other edit */
 
-/** An XML element that identifies its parent, such as `<name>` or `<artifactId>`. */
-const XML_IDENTITY = /^<[\w:.-]*(?:name|id|key|host)[\s>]/i;
-
 /**
  * Applies the changes of both sides. Where that is not certainly right, the result has both between conflict markers.
  * @param {string} base
@@ -139,9 +136,12 @@ function mayAddSameItem(outlines) {
     return [...mine].some(([line, name]) => !base.has(line) && theirs.has(line) && theirs.get(line) !== name);
 }
 
-/** @param {Block[]} children */
+/**
+ * Any child that holds a value may identify its parent, as `<name>` and `<url>` do.
+ * @param {Block[]} children
+ */
 function xmlIdentity(children) {
-    return children.flatMap(({ name, lines }) => (XML_IDENTITY.test(name ?? "") ? lines : [])).join("");
+    return children.flatMap(({ lines }) => (lines.join("").split(/<\w/).length === 2 ? lines : [])).join("");
 }
 
 /**
