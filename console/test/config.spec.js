@@ -235,8 +235,14 @@ test("the largest content keeps its byte order mark, CRLF and control characters
     await open("config", { entry, tab: "edit" });
     await page.getByRole("textbox", { name: "Content" }).focus();
     await page.keyboard.press("ControlOrMeta+End");
-    // The letter comes last: on a loaded machine, an Enter that follows it at once can be applied before it.
-    for (const pressed of ["Enter", "ArrowLeft", "z"]) await page.keyboard.press(pressed);
+    // On a busy machine, the DOM can report the cursor in front of a letter that was just typed.
+    await page.evaluate(() =>
+        addEventListener("input", () => getSelection().modify("move", "backward", "character"), {
+            capture: true,
+            once: true,
+        }),
+    );
+    await page.keyboard.type("z\n");
     await page
         .locator("input[type=file]")
         .setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: Buffer.from([0x89, 0xff]) });

@@ -81,6 +81,17 @@ const TYPE_OVER_SELECTION = EditorView.domEventHandlers({
 });
 
 /**
+ * Puts the cursor after typed text. CodeMirror would read its position from the DOM, which can still be the one before the
+ * text just after a jump in a large document. The next key would then be inserted in front of this one.
+ */
+const CURSOR_AFTER_INPUT = EditorView.inputHandler.of((view, from, to, text) => {
+    const { main } = view.state.selection;
+    if (view.compositionStarted || from !== main.from || to !== main.to) return false;
+    view.dispatch(view.state.replaceSelection(text), { userEvent: "input.type", scrollIntoView: true });
+    return true;
+});
+
+/**
  * `<store-editor .value format label ?readonly .problems>` is a text editor. It fires `change` after each edit by the user.
  * The text keeps its line endings. Tab moves the focus, so the editor is no keyboard trap.
  *
@@ -154,6 +165,7 @@ export class EditorElement extends ReactiveElement {
             [
                 THEME,
                 TYPE_OVER_SELECTION,
+                CURSOR_AFTER_INPUT,
                 lineNumbers(),
                 history(),
                 MARK_INVISIBLE,
