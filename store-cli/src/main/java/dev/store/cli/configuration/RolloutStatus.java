@@ -9,7 +9,9 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.print.Text;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Queries the rollout status of an entry: the version that each subscriber has acknowledged. */
 final class RolloutStatus {
@@ -21,6 +23,10 @@ final class RolloutStatus {
     private final BlockingClient client;
     private final String namespace;
     private final String entry;
+
+    /** The last rejection of each subscriber, by id, until it runs its target version. */
+    private final Map<String, ConfigReceipt> rejections = new HashMap<>();
+
     private ConfigReceiptsResponse awaited = ConfigReceiptsResponse.getDefaultInstance();
 
     RolloutStatus(BlockingClient client, String namespace, String entry) {
@@ -50,7 +56,11 @@ final class RolloutStatus {
             boolean counts = !canaryOnly
                     || response.getGrayVersion() == 0
                     || receipt.getMeantVersion() == response.getGrayVersion();
-            if (counts && receipt.getMeantVersion() != 0 && receipt.getMeantVersion() != receipt.getRunningVersion()) {
+            // A deleted entry has no target version, but a subscriber can reject the deletion.
+            boolean lags = receipt.getMeantVersion() == 0
+                    ? !receipt.getFailure().isEmpty()
+                    : receipt.getMeantVersion() != receipt.getRunningVersion();
+            if (counts && lags) {
                 behind.add(receipt.getInstance().getId());
             }
         }
@@ -62,14 +72,17 @@ final class RolloutStatus {
      * the lagging subscribers and unresponsive members.
      */
     String await(long deadline, boolean canaryOnly) {
-        long left = deadline - System.nanoTime();
-        long silentUntil = deadline - Math.max(left / 2, left - UNRESPONSIVE_GRACE_MILLIS * 1_000_000);
+        long allResponded = System.nanoTime();
+        long grace = Math.min((deadline - allResponded) / 2, UNRESPONSIVE_GRACE_MILLIS * 1_000_000);
         while (true) {
-            ConfigReceiptsResponse response = fetch();
+            ConfigReceiptsResponse response = withEarlierRejections(fetch());
             awaited = response;
             List<String> behind = behind(response, canaryOnly);
             long fetch = System.nanoTime();
-            if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || fetch - silentUntil >= 0)) {
+            if (response.getSilentMembersCount() == 0) {
+                allResponded = fetch;
+            }
+            if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace)) {
                 return "";
             }
             if (fetch - deadline >= 0) {
@@ -79,6 +92,25 @@ final class RolloutStatus {
             }
             pause();
         }
+    }
+
+    /** Adds the subscribers that rejected the canary version and then disconnected, so that their rejection still counts. */
+    private ConfigReceiptsResponse withEarlierRejections(ConfigReceiptsResponse response) {
+        rejections
+                .values()
+                .removeIf(receipt ->
+                        response.getGrayVersion() == 0 || receipt.getMeantVersion() != response.getGrayVersion());
+        Map<String, ConfigReceipt> disconnected = new HashMap<>(rejections);
+        for (ConfigReceipt receipt : response.getReceiptsList()) {
+            String id = receipt.getInstance().getId();
+            disconnected.remove(id);
+            if (receipt.getRunningVersion() == receipt.getMeantVersion()) {
+                rejections.remove(id);
+            } else if (!receipt.getFailure().isEmpty()) {
+                rejections.put(id, receipt);
+            }
+        }
+        return response.toBuilder().addAllReceipts(disconnected.values()).build();
     }
 
     /** The status with which {@link #await} last returned. */

@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -386,5 +387,32 @@ class ConfigCommandsTest {
             assertThat(run.err()).contains("nothing was promoted", "fee: not a number", "config receipts");
             assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
+    }
+
+    @Test
+    void aRejectionStillCountsAfterItsSubscriberHasDisconnected() throws IOException {
+        ConfigReceipt rejected =
+                receipt("i-1", 3, 2).toBuilder().setFailure("bad fee").build();
+        AtomicInteger polls = new AtomicInteger();
+        try (ScriptedMember member = ScriptedMember.start(
+                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
+                        .setGrayVersion(3)
+                        .addReceipts(polls.getAndIncrement() == 0 ? rejected : receipt("i-2", 3, 3))
+                        .build()))) {
+            CommandRun run =
+                    CommandRun.against(member.endpoint()).run("config", "gray", "promote", "g/a", "--wait", "500ms");
+
+            assertThat(run.err()).contains("nothing was promoted", "i-1 reported: bad fee");
+        }
+    }
+
+    @Test
+    void aSubscriberThatRejectsADeletionIsBehind() {
+        ConfigReceiptsResponse status = ConfigReceiptsResponse.newBuilder()
+                .addReceipts(receipt("i-1", 0, 1).toBuilder().setFailure("required"))
+                .addReceipts(receipt("i-2", 0, 2))
+                .build();
+
+        assertThat(RolloutStatus.behind(status, false)).containsExactly("i-1");
     }
 }
