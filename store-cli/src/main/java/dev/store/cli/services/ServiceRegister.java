@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -203,25 +205,42 @@ final class ServiceRegister extends StreamCommand {
             registered.deregister();
             throw e;
         }
-        // Deregister first, so that callers move to other instances while the command finishes its work.
+        CompletableFuture<Boolean> stopRequested = new CompletableFuture<>();
+        Thread main = Thread.currentThread();
+        // On SIGINT or SIGTERM, the hook keeps the JVM running until this thread halts it with the command's exit code.
         Thread shutdownHook = new Thread(
                 () -> {
-                    registered.deregister();
-                    process.terminate(graceMillis, () -> false);
+                    stopRequested.complete(true);
+                    awaitEnd(main);
                 },
                 "store-farewell");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        int exitCode;
         try {
-            exitCode = process.root().waitFor();
+            CompletableFuture.anyOf(stopRequested, process.root().onExit()).get();
+            // Deregister first, so that callers move to other instances while the command finishes its work.
+            registered.deregister();
+            if (stopRequested.isDone()) {
+                process.terminate(graceMillis, () -> false);
+            }
+            return process.root().waitFor();
+        } catch (ExecutionException e) {
+            throw new IOException("cannot wait for the command", e);
         } catch (InterruptedException e) {
+            registered.deregister();
             process.terminate(graceMillis, () -> false);
             Thread.currentThread().interrupt();
-            exitCode = ExitCode.FAILED;
+            return ExitCode.FAILED;
+        } finally {
+            HoldingCommand.removeShutdownHook(shutdownHook);
         }
-        HoldingCommand.removeShutdownHook(shutdownHook);
-        registered.deregister();
-        return exitCode;
+    }
+
+    private static void awaitEnd(Thread thread) {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns $HOSTNAME, which shells do not export by default, or else the system's host name. */

@@ -28,9 +28,8 @@ class LockHandoverIT {
         endpoint = cluster.leader().clientEndpoint();
     }
 
-    /** Runs a worker that outlives SIGTERM and its shell, queues a second job, and then disturbs the first. */
-    private String handOver(String namespace, String command, String setUp, String disturbance) {
-        StoreCommand store = new StoreCommand(
+    private StoreCommand store(String namespace) {
+        return new StoreCommand(
                 Distribution.find(),
                 directory,
                 Map.of(
@@ -40,6 +39,11 @@ class LockHandoverIT {
                         endpoint,
                         "STORE_NAMESPACE",
                         namespace));
+    }
+
+    /** Runs a worker that outlives SIGTERM and its shell, queues a second job, and then disturbs the first. */
+    private String handOver(String namespace, String command, String setUp, String disturbance) {
+        StoreCommand store = store(namespace);
         StoreCommand.Result result = store.shell("""
                     trap 'kill $(jobs -p) 2>/dev/null' EXIT
                     echo 'exec 9>busy; flock 9; trap "echo got TERM" TERM; echo >started; sleep 100 & wait; sleep 100' >worker
@@ -90,5 +94,19 @@ class LockHandoverIT {
     void theJobOfAKilledHolderEndsWithIt() {
         assertThat(handOver("handover-kill", "lock job --ttl 20s", "", "kill -KILL $first"))
                 .contains("first: 137", "alone");
+    }
+
+    @Test
+    void aStoppedRegistrationAlsoEndsItsWholeJob() {
+        StoreCommand.Result result = store("handover-register").shell("""
+                echo 'exec 9>busy; flock 9; trap "" TERM; echo >started; sleep 60' >worker
+                mkfifo started
+                bin/store service register job 127.0.0.1:80 --ttl 1m --grace 500ms -- sh -c 'trap "exit 7" TERM; sh worker & wait' &
+                read -r <started
+                kill $!; wait $!; echo "exit: $?"
+                flock --timeout 20 busy echo alone
+                """);
+
+        assertThat(result.output()).contains("exit: 7", "alone");
     }
 }
