@@ -140,10 +140,12 @@ final class HostRecords {
 
     /**
      * The divisor that puts all SRV weights of a reply on one scale. Consul's scale is used if all instances were
-     * registered through Consul's API, or if a weight on Store's scale needs more than 16 bits.
+     * registered through Consul's API and it can express their weights, or if a weight on Store's scale needs more than 16 bits.
      */
     private static int weightDivisor(List<InstanceState> instances) {
-        boolean consulScale = instances.stream().allMatch(ConsulFields::isFromConsul)
+        boolean consulScale = instances.stream()
+                        .allMatch(state ->
+                                ConsulFields.isFromConsul(state) && weight(state) % Instances.DEFAULT_WEIGHT == 0)
                 || instances.stream().anyMatch(state -> weight(state) > MAX_SRV_WEIGHT);
         return consulScale ? Instances.DEFAULT_WEIGHT : 1;
     }

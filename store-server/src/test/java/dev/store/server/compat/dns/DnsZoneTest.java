@@ -175,6 +175,10 @@ class DnsZoneTest {
                         "mixed",
                         fromConsul(InMemoryDns.at("10.0.0.1", 1, "")),
                         InstanceState.newBuilder().setInstance(InMemoryDns.at("10.0.0.1", 2, "")))
+                .withStates(
+                        "lowered",
+                        fromConsul(InMemoryDns.at("10.0.0.1", 1, "")),
+                        fromConsul(InMemoryDns.at("10.0.0.1", 2, "").setWeight(5)))
                 .with(
                         "heavy",
                         InMemoryDns.at("10.0.0.1", 1, "").setWeight(6_553_500),
@@ -184,6 +188,8 @@ class DnsZoneTest {
                 .containsExactly("SRV 1 500 1 0a000001.addr.dc1.consul.");
         assertThat(dns.answerRecords("mixed.service.store.", Type.SRV))
                 .containsExactly("SRV 1 100 1 0a000001.addr.store.", "SRV 1 100 2 0a000001.addr.store.");
+        assertThat(dns.answerRecords("lowered.service.store.", Type.SRV))
+                .containsExactly("SRV 1 100 1 0a000001.addr.store.", "SRV 1 5 2 0a000001.addr.store.");
         assertThat(dns.answerRecords("heavy.service.store.", Type.SRV))
                 .containsExactly("SRV 1 1 2 0a000001.addr.store.", "SRV 1 65535 1 0a000001.addr.store.");
     }
