@@ -45,6 +45,9 @@ final class PolicyWatch implements AutoCloseable {
     @GuardedBy("this")
     private boolean closed;
 
+    @GuardedBy("this")
+    private boolean denialLogged;
+
     /** The streams that have ended since the last message, for the backoff. */
     @GuardedBy("this")
     private int failures;
@@ -196,6 +199,15 @@ final class PolicyWatch implements AutoCloseable {
                     default -> calls.resubscribeDelay(failures++);
                 };
         cancelRetry = calls.after(pause, this::open);
+        if (code == ErrorCode.PERMISSION_DENIED && !denialLogged) {
+            denialLogged = true;
+            System.getLogger(PolicyWatch.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "cannot read the traffic policy of " + service
+                                    + ", so calls may ignore its routes; grant read on the configuration store.traffic/"
+                                    + service);
+        }
         if (code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) {
             if (revision == 0) {
                 // No member will confirm or replace a saved policy.
