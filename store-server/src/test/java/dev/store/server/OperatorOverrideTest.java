@@ -181,4 +181,33 @@ class OperatorOverrideTest {
         application("store", "gone", node(1), true);
         assertThat(shown("gone").getDraining()).isFalse();
     }
+
+    @Test
+    void anInstanceThatDrainsItselfStaysDrainedWhenTheOperatorsDrainEnds() {
+        Registration ready = Registration.of("warm", "h", "i").address("10.0.0.1");
+        UpdateInstanceRequest.Builder operator =
+                UpdateInstanceRequest.newBuilder().setRef(ref("warm", "h", "i"));
+        try (StoreClient client = StoreClient.connect(node(0).clientEndpoint())) {
+            client.services().register(ready).join();
+            update(node(1), operator.setDraining(true));
+            client.services().register(ready.draining()).join();
+            update(node(2), operator.setDraining(false));
+            assertThat(shown("warm").getDraining())
+                    .as("restarted during the drain")
+                    .isTrue();
+
+            update(node(1), operator.setDraining(true));
+            update(node(2), operator.setDraining(false));
+            assertThat(shown("warm").getDraining())
+                    .as("not ready before the drain")
+                    .isTrue();
+
+            update(node(1), operator.setDraining(true));
+            client.services().drain("warm", "h", "i", false).join();
+            update(node(2), operator.setDraining(false));
+            assertThat(shown("warm").getDraining())
+                    .as("became ready during the drain")
+                    .isFalse();
+        }
+    }
 }

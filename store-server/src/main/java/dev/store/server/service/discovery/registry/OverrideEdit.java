@@ -11,6 +11,7 @@ import dev.store.raft.v1.OverrideRecord;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.discovery.request.InstanceKey;
+import dev.store.server.service.discovery.view.LiveInstance;
 import dev.store.server.service.discovery.view.OverrideTable;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,6 +59,12 @@ final class OverrideEdit {
         next.getSettingsBuilder().setDraining(draining);
         next.setDrainedBy(draining ? client() : ByteString.EMPTY)
                 .setReason(draining ? instance.getMetadataOrDefault(Instances.DRAIN_REASON, "") : "");
+        ownDraining(next.getOwnDraining());
+    }
+
+    /** Records whether the instance drains itself, for example because it is not ready. That outlasts the operator's drain. */
+    void ownDraining(boolean draining) {
+        next.setOwnDraining(draining && next.getSettings().getDraining());
     }
 
     /** Records the weight that the instance asks for. An adapter may only be repeating the operator's. */
@@ -68,23 +75,33 @@ final class OverrideEdit {
         }
     }
 
-    /** Applies an update, and returns the changed instance with the weight that a reset restores. */
-    Instance update(UpdateInstanceRequest change, Instance before, Instance changed) {
+    /** Applies an update, and returns the changed instance with its own drain or weight if the operator's has ended. */
+    Instance update(UpdateInstanceRequest change, LiveInstance live, Instance changed) {
         if (!change.getRef().getRegistration().isEmpty()) {
             ownWeight(changed.getWeight());
+            if (change.hasDraining()) {
+                ownDraining(change.getDraining());
+            }
             return changed;
         }
+        Instance before = live.instance();
+        Instance.Builder restored = changed.toBuilder();
         if (change.hasDraining()) {
+            boolean drainsItself = next.getSettings().getDraining()
+                    ? next.getOwnDraining()
+                    : before.getDraining() && !live.registration().isEmpty();
+            restored.setDraining(change.getDraining() || next.getOwnDraining());
             drain(change.getDraining(), changed);
+            ownDraining(drainsItself);
         }
         int own = next.getSettings().getWeight() == 0 ? before.getWeight() : next.getOwnWeight();
         if (change.hasWeight()) {
             next.setOwnWeight(own).setWeightedBy(client()).getSettingsBuilder().setWeight(change.getWeight());
         } else if (change.getResetWeight()) {
             clearWeight();
-            return changed.toBuilder().setWeight(own).build();
+            restored.setWeight(own);
         }
-        return changed;
+        return restored.build();
     }
 
     private void clearWeight() {

@@ -66,6 +66,11 @@ final class RegisterCommand {
             override.drain(request.getOverrideDraining(), instance);
         }
         override.ownWeight(instance.getWeight());
+        if (!request.getUpdate()) {
+            // An update may only be repeating the operator's drain.
+            override.ownDraining(
+                    instance.getDraining() && !request.getRegistration().isEmpty());
+        }
     }
 
     boolean isConditional() {

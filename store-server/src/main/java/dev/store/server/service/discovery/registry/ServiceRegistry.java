@@ -237,9 +237,9 @@ public final class ServiceRegistry {
                     OverrideEdit override = override(caller, key);
                     RecordCommand command =
                             RecordCommand.by(caller).whenModifiedAt(key.instanceRecord(), live.modRevision());
-                    return Optional.of(override.put(
-                                    command, override.update(change, live.instance(), changed), live.registration())
-                            .build());
+                    return Optional.of(
+                            override.put(command, override.update(change, live, changed), live.registration())
+                                    .build());
                 })
                 .thenApply(Optional::orElseThrow);
     }
