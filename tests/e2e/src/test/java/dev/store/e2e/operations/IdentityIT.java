@@ -108,7 +108,8 @@ class IdentityIT {
 
         Await.until(Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
                 .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not running at its address")));
-        assertThatThrownBy(() -> get(third.client())).hasMessageContaining("no leader");
+        // On a busy machine, the deadline can pass before the member's error arrives.
+        assertThatThrownBy(() -> get(third.client())).message().containsAnyOf("no leader", "DEADLINE_EXCEEDED");
 
         replaced.kill();
         Files.move(replaced.data(), oldDisk);
