@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -206,12 +207,13 @@ final class ServiceRegister extends StreamCommand {
             throw e;
         }
         CompletableFuture<Boolean> stopRequested = new CompletableFuture<>();
+        CountDownLatch ended = new CountDownLatch(1);
         Thread main = Thread.currentThread();
         // On SIGINT or SIGTERM, the hook keeps the JVM running until this thread halts it with the command's exit code.
         Thread shutdownHook = new Thread(
                 () -> {
                     stopRequested.complete(true);
-                    awaitEnd(main);
+                    awaitEnd(ended, main);
                 },
                 "store-farewell");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
@@ -232,12 +234,15 @@ final class ServiceRegister extends StreamCommand {
             return ExitCode.FAILED;
         } finally {
             HoldingCommand.removeShutdownHook(shutdownHook);
+            ended.countDown();
         }
     }
 
-    private static void awaitEnd(Thread thread) {
+    /** The wait for the thread is limited, because a program that calls {@code Store.run} does not halt the JVM. */
+    private static void awaitEnd(CountDownLatch ended, Thread thread) {
         try {
-            thread.join();
+            ended.await();
+            thread.join(TimeUnit.SECONDS.toMillis(10));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
