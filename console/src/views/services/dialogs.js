@@ -83,8 +83,8 @@ function remainder(state, others) {
  * @param {string} result
  */
 async function update(instance, changes, result) {
-    await call("discovery/update-instance", { ...requestFor(instance), ...changes });
-    toast(`${printable(instance.id)} ${result}.`);
+    const { still_draining } = await call("discovery/update-instance", { ...requestFor(instance), ...changes });
+    toast(`${printable(instance.id)} ${result}${still_draining ? ", but its application still drains it" : ""}.`);
 }
 
 /** @type {Action} */

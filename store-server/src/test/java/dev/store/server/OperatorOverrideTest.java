@@ -191,7 +191,10 @@ class OperatorOverrideTest {
             client.services().register(ready).join();
             update(node(1), operator.setDraining(true));
             client.services().register(ready.draining()).join();
-            update(node(2), operator.setDraining(false));
+            assertThat(node(2).discovery()
+                            .updateInstance(operator.setDraining(false).build())
+                            .getStillDraining())
+                    .isTrue();
             assertThat(shown("warm").getDraining())
                     .as("restarted during the drain")
                     .isTrue();

@@ -47,15 +47,21 @@ final class ServiceDrain extends CallCommand {
                         .setDraining(!off)
                         .build());
         long revision = response.getHeader().getRevision();
+        boolean draining = !off || response.getStillDraining();
+        if (response.getStillDraining()) {
+            context.err()
+                    .println(
+                            "store: the drain has ended, but the application also drains the instance until it is ready");
+        }
         if (json()) {
             context.println(new Json()
                     .object()
-                    .field("draining", !off)
+                    .field("draining", draining)
                     .field("revision", revision)
                     .endObject()
                     .take());
         } else {
-            context.println((off ? "serving" : "draining") + ", revision " + revision);
+            context.println((draining ? "draining" : "serving") + ", revision " + revision);
         }
         return ExitCode.OK;
     }

@@ -255,6 +255,18 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void anInstanceThatDrainsItselfIsNotReportedAsServing() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getUpdateInstanceMethod(),
+                q -> UpdateInstanceResponse.newBuilder().setStillDraining(true).build()))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("service", "drain", "pay", "h1", "1", "--off");
+
+            assertThat(run.out()).startsWith("draining");
+            assertThat(run.err()).contains("the application also drains");
+        }
+    }
+
+    @Test
     void drainCanBeUndone() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getUpdateInstanceMethod(),

@@ -242,7 +242,8 @@ final class DiscoveryService {
     private CompletableFuture<UpdateInstanceResponse> updateInstance(Caller caller, UpdateInstanceRequest request) {
         InstanceKey key = InstanceRequests.ref("ref", request.getRef());
         return registry.update(caller, key, request).thenApply(result -> UpdateInstanceResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
+                .setHeader(headers.at(result.revision()))
+                .setStillDraining(result.stillDraining())
                 .build());
     }
 

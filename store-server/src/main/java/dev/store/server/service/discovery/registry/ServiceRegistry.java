@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -213,7 +214,10 @@ public final class ServiceRegistry {
                 .deleteAll(key.checkRecords());
     }
 
-    public CompletableFuture<CommandResult> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
+    /** The result of an update; see {@code UpdateInstanceResponse}. */
+    public record Updated(long revision, boolean stillDraining) {}
+
+    public CompletableFuture<Updated> update(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
         boolean byOperator = change.getRef().getRegistration().isEmpty();
         if (change.getResetWeight() && (change.hasWeight() || !byOperator)) {
             throw InstanceRequests.invalid("reset_weight", "true", "neither weight nor ref.registration with it");
@@ -223,7 +227,8 @@ public final class ServiceRegistry {
                 : updateNow(caller, key, change);
     }
 
-    private CompletableFuture<CommandResult> updateNow(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
+    private CompletableFuture<Updated> updateNow(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
+        AtomicBoolean stillDraining = new AtomicBoolean();
         return attempt(caller, key, live -> {
                     requireRegistration(live, change.getRef().getRegistration());
                     if (change.hasWeight() && change.getWeight() == 0) {
@@ -237,11 +242,12 @@ public final class ServiceRegistry {
                     OverrideEdit override = override(caller, key);
                     RecordCommand command =
                             RecordCommand.by(caller).whenModifiedAt(key.instanceRecord(), live.modRevision());
+                    Instance own = override.update(change, live, changed);
+                    stillDraining.set(own.getDraining() && !changed.getDraining());
                     return Optional.of(
-                            override.put(command, override.update(change, live, changed), live.registration())
-                                    .build());
+                            override.put(command, own, live.registration()).build());
                 })
-                .thenApply(Optional::orElseThrow);
+                .thenApply(result -> new Updated(result.orElseThrow().getRevision(), stillDraining.get()));
     }
 
     private static Instance changed(Instance present, UpdateInstanceRequest change) {
