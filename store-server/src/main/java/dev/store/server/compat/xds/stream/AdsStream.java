@@ -382,13 +382,16 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     protected final void restoreVersion(AckState ackState, String name, String version) {
         if (proxy != null) {
             proxy.restore(ackState, name);
+            if (ackState.kind() == ResourceKind.LISTENER && ackState.isWildcard()) {
+                order.markResumed();
+            }
             if (ackState.kind() == ResourceKind.ROUTES && proxy.resources().owns(ResourceKind.ROUTES, name)) {
                 proxy.resources().restoreRoutes(name, version);
                 namespaceChanged = true;
             }
         }
         // A cluster that changed at the end of the other stream, or at the start of this one, waits for its endpoints.
-        boolean awaited = ackState.kind() == ResourceKind.ENDPOINTS && order.hasWildcardClusters();
+        boolean awaited = ackState.kind() == ResourceKind.ENDPOINTS && proxy != null && !order.requestsClustersByName();
         if (!awaited || resources().isDropped(resources().name(ackState.kind(), name))) {
             ackState.subscription().restoreVersion(name, version);
         }

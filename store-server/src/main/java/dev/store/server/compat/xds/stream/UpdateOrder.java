@@ -18,6 +18,9 @@ import java.util.Map;
 final class UpdateOrder {
     private final Map<ResourceKind, AckState> ackStates;
 
+    /** Whether the proxy has listeners from an earlier stream, and so is already serving requests. */
+    private boolean resumed;
+
     /**
      * Creates the ordering.
      *
@@ -27,12 +30,15 @@ final class UpdateOrder {
         this.ackStates = ackStates;
     }
 
-    /**
-     * Whether the client has a wildcard subscription to clusters, as opposed to requesting those that its routes name.
-     */
-    boolean hasWildcardClusters() {
+    /** Records that the proxy has listeners from an earlier stream. */
+    void markResumed() {
+        resumed = true;
+    }
+
+    /** Whether the client requests only the clusters that its routes name, as opposed to all clusters (wildcard). */
+    boolean requestsClustersByName() {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
-        return clusters != null && clusters.isWildcard();
+        return clusters != null && !clusters.isWildcard();
     }
 
     /**
@@ -40,17 +46,20 @@ final class UpdateOrder {
      */
     boolean waitsForClusters(AckState ackState) {
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
+        if (clusters == null) {
+            // An Envoy that reconnects while a cluster is warming requests clusters only after that cluster has its
+            // endpoints and secrets.
+            return resumed && ackState.kind() != ResourceKind.ENDPOINTS && ackState.kind() != ResourceKind.SECRET;
+        }
         if (ackState.kind() == ResourceKind.FILTER) {
             // A new JWT filter has no keys, and refuses tokens unless it can fetch them at once.
-            return clusters != null
-                    && !clusters.isSettled()
-                    && ackState.subscription().names().contains(GatewayResources.JWT_FILTER);
+            return !clusters.isSettled() && ackState.subscription().names().contains(GatewayResources.JWT_FILTER);
         }
         boolean leadsToClusters = ackState.kind() == ResourceKind.ROUTES
                 // A TCP listener names its clusters itself. A proxy asks for its first listeners when its clusters are
                 // ready.
-                || (ackState.kind() == ResourceKind.LISTENER && ackState.hasResponded());
-        if (!leadsToClusters || clusters == null || !clusters.isWildcard()) {
+                || (ackState.kind() == ResourceKind.LISTENER && (resumed || ackState.hasResponded()));
+        if (!leadsToClusters || !clusters.isWildcard()) {
             return false;
         }
         AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);

@@ -235,4 +235,33 @@ class AllServicesTest extends OneNode {
 
         assertThat(envoy.next().getRemovedResourcesList()).containsExactly("front#gone");
     }
+
+    @Test
+    void aProxyThatReconnectsWhileAClusterIsWarmingGetsListenersAndRoutesAfterItsClusters() throws Exception {
+        next(ResourceKind.CLUSTER);
+        Resource known = next(ResourceKind.ENDPOINTS).getResources(0);
+        envoy.disconnect();
+        envoy = ScriptedClient.delta(node().channel());
+        envoy.send(request(ResourceKind.LISTENER)
+                .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
+                .putInitialResourceVersions("outbound", "1")
+                .build());
+        envoy.send(request(ResourceKind.ROUTES)
+                .addResourceNamesSubscribe("outbound")
+                .build());
+        envoy.send(request(ResourceKind.ENDPOINTS)
+                .addResourceNamesSubscribe(known.getName())
+                .putInitialResourceVersions(known.getName(), known.getVersion())
+                .build());
+
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(known.getName());
+        envoy.send(request(ResourceKind.CLUSTER).build());
+
+        DeltaDiscoveryResponse clusters = envoy.next();
+        assertThat(envoy.next().getTypeUrl()).isEqualTo(ResourceKind.ENDPOINTS.url());
+        accept(clusters, ResourceKind.CLUSTER);
+        next(ResourceKind.ENDPOINTS);
+        next(ResourceKind.LISTENER);
+        next(ResourceKind.ROUTES);
+    }
 }
