@@ -63,6 +63,12 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     private CompletableFuture<Long> fresh = new CompletableFuture<>();
     private long nonces;
 
+    /** Whether the client has reported resources from an earlier stream. */
+    private boolean resumed;
+
+    /** A request that is handled once {@link #fresh} has completed. No later request is read before that. */
+    private @Nullable Q deferred;
+
     AdsStream(Caller caller, ServerCallStreamObserver<A> call, XdsContext context, Executor executor) {
         super(call, executor);
         this.caller = caller;
@@ -174,7 +180,17 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     private void runOnce() {
         Q request;
-        while ((request = nextRequest()) != null) {
+        while ((request = deferred != null ? deferred : nextRequest()) != null) {
+            if (!resumed && hasUnorderedVersions(request)) {
+                // Only a linearizable read shows that this member will not take the client back to an older state.
+                resumed = true;
+                deferred = request;
+                awaitRevision(Long.MAX_VALUE);
+            }
+            if (deferred != null && !isFresh()) {
+                return;
+            }
+            deferred = null;
             handle(request);
             call().request(1);
         }
@@ -187,6 +203,11 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     /** Handles a request, in the pump. */
     protected abstract void handle(Q request);
+
+    /** Whether a request reports resources from an earlier stream, but not their revision. */
+    protected boolean hasUnorderedVersions(Q request) {
+        return false;
+    }
 
     /**
      * The next response for a resource type; null if there is nothing to send.
@@ -204,7 +225,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         if (resources != null) {
             return;
         }
-        resources = new ClientResources(node, caller, context, filter);
+        resources = new ClientResources(node, caller, context, filter, seen > 0);
         ProxyResources ofProxy = resources.proxy();
         proxy = ofProxy == null ? null : new ProxySubscriptions(this, ofProxy, ackStates, context.registry());
         description = resources
@@ -217,6 +238,10 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         if (proxy != null) {
             proxy.followNamespaces();
         }
+        awaitRevision(seen);
+    }
+
+    private void awaitRevision(long seen) {
         fresh = context.freshness().atLeast(seen);
         var unused = fresh.whenComplete((revision, failure) -> wake());
     }

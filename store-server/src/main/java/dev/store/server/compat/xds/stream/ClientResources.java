@@ -41,11 +41,18 @@ final class ClientResources {
     private final NodeInfo nodeInfo;
     private final CanaryCandidate client;
     private final String gateway;
+    private final boolean reconnected;
     private final @Nullable ProxyResources proxy;
     private final @Nullable ProxyTelemetry telemetry;
 
-    /** @param node the identity that the client sent with its first request */
-    ClientResources(Node node, Caller caller, XdsContext context, ReadFilter filter) {
+    /**
+     * Creates the view of one client.
+     *
+     * @param node the identity that the client sent with its first request
+     * @param reconnected whether that request named a revision from an earlier stream
+     */
+    ClientResources(Node node, Caller caller, XdsContext context, ReadFilter filter, boolean reconnected) {
+        this.reconnected = reconnected;
         this.caller = caller;
         this.context = context;
         this.filter = filter;
@@ -152,7 +159,9 @@ final class ClientResources {
     @Nullable
     VersionedResource resource(ResourceKind kind, SubscribedResource item) {
         ResourceName name = item.name();
-        if (item.sent() != null && isDropped(name)) {
+        // A gRPC application keeps the endpoints of an earlier stream if it gets no others.
+        boolean cached = reconnected && proxy == null && kind == ResourceKind.ENDPOINTS;
+        if ((cached || item.sent() != null) && isDropped(name)) {
             // Calls still go there until the client has the routes of the policy that dropped the subset.
             return item.sent();
         }

@@ -24,6 +24,11 @@ final class DeltaStream extends AdsStream<DeltaDiscoveryRequest, DeltaDiscoveryR
     }
 
     @Override
+    protected boolean hasUnorderedVersions(DeltaDiscoveryRequest request) {
+        return request.getInitialResourceVersionsCount() > 0;
+    }
+
+    @Override
     protected void handle(DeltaDiscoveryRequest request) {
         identify(request.getNode(), 0);
         ResourceKind kind = ResourceKind.of(request.getTypeUrl());

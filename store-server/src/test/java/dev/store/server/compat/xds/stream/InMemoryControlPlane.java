@@ -14,6 +14,7 @@ import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.compat.xds.resource.XdsResourceCache;
+import dev.store.server.compat.xds.v3.DeltaDiscoveryResponse;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.Listener;
@@ -49,6 +50,9 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
     private final XdsContext context;
     private long revision;
     private long nanos = 1;
+
+    /** Completes the reads that need a revision which this member has not reached. */
+    final CompletableFuture<Long> caughtUp = new CompletableFuture<>();
 
     /**
      * Creates the control plane.
@@ -94,6 +98,13 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
         return stream;
     }
 
+    /** Connects a delta client that has not sent a request yet. */
+    DeltaStream connectDelta(FakeResponseObserver<DeltaDiscoveryResponse> call) {
+        DeltaStream stream = new DeltaStream(Caller.anonymous("", AdsService.XDS), call, context, Runnable::run);
+        stream.start();
+        return stream;
+    }
+
     /** Moves the only instance of a service to another port. */
     void change(String service, int port) {
         InstanceState instance = InstanceState.newBuilder()
@@ -132,7 +143,7 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
 
     @Override
     public CompletableFuture<Long> atLeast(long wanted) {
-        return CompletableFuture.completedFuture(revision);
+        return wanted > revision ? caughtUp : CompletableFuture.completedFuture(revision);
     }
 
     @Override
