@@ -135,7 +135,8 @@ def main():
     instances = {name: Backend(cluster, name, "v2" if name == "d" else "v1") for name in "abcd"}
     commands = dict(argument.split("=", 1) for argument in sys.argv[3:])
     clients = Clients({name: f"exec {command} {SERVICE}" for name, command in commands.items()})
-    clients.step("all instances are called", lambda answers: set(answers) == set("abcd"), calls=200)
+    # The first call also loads the xDS library, which takes long on a busy machine.
+    clients.step("all instances are called", lambda answers: set(answers) == set("abcd"), calls=200, timeout=60)
     steering(cluster, clients)
     balancing.check(cluster, clients, instances)
     changes(cluster, clients)
