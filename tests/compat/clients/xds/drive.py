@@ -97,7 +97,8 @@ def changes(cluster, clients):
 
 
 def losses(cluster, clients, instances, store):
-    cluster.publish("retry: {attempts: 4}")
+    # Node.js reports a call in flight as CANCELLED or INTERNAL when its server stops.
+    cluster.publish("retry: {attempts: 4, on: [unavailable, cancelled, internal]}")
     time.sleep(1)
 
     def dies():
