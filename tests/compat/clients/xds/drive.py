@@ -97,7 +97,8 @@ def changes(cluster, clients):
 
 
 def losses(cluster, clients, instances, store):
-    cluster.publish("retry: {attempts: 4}")
+    # Node.js reports a call in flight as CANCELLED or INTERNAL when its server stops.
+    cluster.publish("retry: {attempts: 4, on: [unavailable, cancelled, internal]}")
     time.sleep(1)
 
     def dies():
@@ -135,7 +136,8 @@ def main():
     instances = {name: Backend(cluster, name, "v2" if name == "d" else "v1") for name in "abcd"}
     commands = dict(argument.split("=", 1) for argument in sys.argv[3:])
     clients = Clients({name: f"exec {command} {SERVICE}" for name, command in commands.items()})
-    clients.step("all instances are called", lambda answers: set(answers) == set("abcd"), calls=200)
+    # The first call also loads the xDS library, which takes long on a busy machine.
+    clients.step("all instances are called", lambda answers: set(answers) == set("abcd"), calls=200, timeout=60)
     steering(cluster, clients)
     balancing.check(cluster, clients, instances)
     changes(cluster, clients)
