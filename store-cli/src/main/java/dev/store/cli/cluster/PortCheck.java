@@ -6,7 +6,7 @@ import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 
 /** Checks that a node's ports are free before the node is started. */
 final class PortCheck {
@@ -21,7 +21,8 @@ final class PortCheck {
 
     private static void require(LocalNode node, int port, String what) {
         // Use SO_REUSEADDR as the node does, so that lingering connections of a node that was just killed do not count.
-        try (ServerSocket socket = new ServerSocket()) {
+        // The socket does not listen, or a script that waits for the port could take it for the node.
+        try (Socket socket = new Socket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException e) {

@@ -9,7 +9,7 @@ import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnknownHostException;
 
 /**
@@ -26,7 +26,8 @@ final class PortCheck {
      * @throws StartFailure if it cannot be bound
      */
     static void check(String key, Endpoint endpoint) {
-        try (ServerSocket socket = new ServerSocket()) {
+        // The socket does not listen, or a script that waits for the port could take it for the node.
+        try (Socket socket = new Socket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByName(endpoint.host()), endpoint.port()));
         } catch (UnknownHostException e) {
