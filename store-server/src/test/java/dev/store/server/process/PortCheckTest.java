@@ -14,16 +14,16 @@ class PortCheckTest {
     @Test
     void aScriptThatWaitsForThePortCannotConnectToTheCheck() {
         Endpoint endpoint = new Endpoint("127.0.0.1", TestCluster.freePort());
-        CompletableFuture<Void> checks = CompletableFuture.runAsync(() -> {
-            for (int i = 0; i < 5_000; i++) {
-                PortCheck.check("client.listen", endpoint);
+        CompletableFuture<Void> script = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 2_000; i++) {
+                assertThatThrownBy(() -> new Socket(endpoint.host(), endpoint.port()).close())
+                        .isInstanceOf(ConnectException.class);
             }
         });
 
-        do {
-            assertThatThrownBy(() -> new Socket(endpoint.host(), endpoint.port()).close())
-                    .isInstanceOf(ConnectException.class);
-        } while (!checks.isDone());
-        checks.join();
+        while (!script.isDone()) {
+            PortCheck.check("client.listen", endpoint);
+        }
+        script.join();
     }
 }
