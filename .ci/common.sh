@@ -113,6 +113,8 @@ maven_tests() {
   shift
   rm -rf "$directory"
   find_reports rm
+  # Failsafe would report an earlier run's failure again in a module that runs no process test now.
+  rm -f {.,*}/*/target/failsafe-reports/failsafe-summary*.xml
   maven "$@" verify
   mkdir -p "$directory"
   find_reports cp --parents -t "$directory"
