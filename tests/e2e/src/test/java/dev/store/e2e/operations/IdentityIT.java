@@ -109,7 +109,12 @@ class IdentityIT {
         Await.until(Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
                 .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not running at its address")));
         // On a busy machine, the deadline can pass before the member's error arrives.
-        assertThatThrownBy(() -> get(third.client())).message().containsAnyOf("no leader", "DEADLINE_EXCEEDED");
+        Await.until(
+                Await.TIMEOUT, "the error that there is no leader", () -> assertThatThrownBy(() -> get(third.client()))
+                        .message()
+                        .containsAnyOf("no leader", "DEADLINE_EXCEEDED")
+                        .actual()
+                        .contains("no leader"));
 
         replaced.kill();
         Files.move(replaced.data(), oldDisk);
