@@ -136,7 +136,9 @@ final class LocalCluster {
         return new LocalFailure(
                 "NODE_ENDED",
                 node.name() + " exited during startup. Last lines of its log " + node.log() + ":" + process.logTail(),
-                "The other nodes are still running; `store cluster stop` stops them.",
+                process.exitCode()
+                                .map(code -> "Its exit code was " + code + ". ")
+                                .orElse("") + "The other nodes are still running; `store cluster stop` stops them.",
                 ExitCode.FAILED);
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the process of one node. */
 final class NodeProcess {
@@ -26,6 +27,9 @@ final class NodeProcess {
 
     /** The size of the log before {@link #start}. Earlier lines belong to earlier runs of the node. */
     private long logOffset;
+
+    /** The process that {@link #start} created. */
+    private @Nullable Process child;
 
     /**
      * Creates a handle for a node.
@@ -61,7 +65,8 @@ final class NodeProcess {
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.log().toFile()));
         builder.environment().keySet().removeIf(variable -> !isInherited(variable));
         logOffset = node.log().toFile().length();
-        ProcessHandle process = builder.start().toHandle();
+        child = builder.start();
+        ProcessHandle process = child.toHandle();
         PidFile.write(node, process);
         return process;
     }
@@ -121,6 +126,19 @@ final class NodeProcess {
         }
         PidFile.delete(node);
         return true;
+    }
+
+    /** Returns the exit code of the started node, which is the only hint if the node was killed before it could log. */
+    Optional<Integer> exitCode() {
+        try {
+            // Another thread reaps the process.
+            return child != null && child.waitFor(5, TimeUnit.SECONDS)
+                    ? Optional.of(child.exitValue())
+                    : Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
     }
 
     /** Returns the last lines that the node has logged since its start, for the message that reports its exit. */

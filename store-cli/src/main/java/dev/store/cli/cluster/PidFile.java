@@ -1,6 +1,9 @@
 package dev.store.cli.cluster;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +23,9 @@ import java.util.Optional;
 final class PidFile {
     /** The kernel's process start time and the wall clock may be read at slightly different moments. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
+
+    /** Twice Linux's limit for one argument, such as the class path. */
+    private static final int MAX_COMMAND_LINE_BYTES = 256 * 1024;
 
     private PidFile() {}
 
@@ -96,11 +102,14 @@ final class PidFile {
         }
     }
 
+    /**
+     * Reads the command line with a single system call. An execve between two reads would yield a fragment, which does
+     * not identify the node. ProcessHandle is only the fallback, because it truncates long command lines.
+     */
     private static String commandLine(ProcessHandle process) {
-        try {
-            // ProcessHandle truncates long command lines.
-            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
-                    .replace('\0', ' ');
+        try (InputStream in = new FileInputStream("/proc/" + process.pid() + "/cmdline")) {
+            byte[] line = new byte[MAX_COMMAND_LINE_BYTES];
+            return new String(line, 0, Math.max(0, in.read(line)), StandardCharsets.UTF_8).replace('\0', ' ');
         } catch (IOException e) {
             return process.info().commandLine().orElse("");
         }

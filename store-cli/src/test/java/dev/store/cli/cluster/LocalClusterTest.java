@@ -161,6 +161,24 @@ class LocalClusterTest {
     }
 
     @Test
+    void aNodeIsFoundWhileItsLauncherCallsExec() throws IOException {
+        ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
+        layout.write();
+        // The argument is as long as a class path, which takes several reads with a buffer of the usual size.
+        List<String> launcher = List.of(script("exec \"$0\" \"$@\"").toString(), "x".repeat(40_000));
+        NodeProcess process = new NodeProcess(layout.node(1), launcher);
+
+        ProcessHandle started = process.start();
+        try {
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(process.running()).as("lookup %d", i).isPresent();
+            }
+        } finally {
+            started.destroyForcibly();
+        }
+    }
+
+    @Test
     void aPidThatNowBelongsToAnotherProcessIsLeftAlone() throws IOException {
         ClusterLayout layout = new ClusterLayout(directory, 1, 17_400);
         layout.write();
@@ -240,6 +258,13 @@ class LocalClusterTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(run.err()).contains("node1 exited during startup").contains("    the disk is on fire");
+    }
+
+    @Test
+    void aNodeThatIsKilledBeforeItLogsShowsItsExitCode() throws IOException {
+        new ClusterLayout(directory, 1, freePorts()).write();
+
+        assertThat(cluster(script("kill -KILL $$"), "restart", "1").err()).contains("Its exit code was 137.");
     }
 
     @Test
