@@ -1,6 +1,9 @@
 package dev.store.api.discovery;
 
 import dev.store.api.client.StoreClient;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
@@ -34,6 +37,7 @@ final class FakeTrafficMember implements AutoCloseable {
     private final Server server;
     private TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
     private long revision = 5;
+    private boolean denying;
 
     /**
      * Starts the member.
@@ -71,6 +75,11 @@ final class FakeTrafficMember implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
+    /** Denies all later watches of policies. */
+    synchronized void denyPolicies() {
+        denying = true;
+    }
+
     synchronized void publish(TrafficPolicy.Builder next) {
         policy = next.setService("payments").build();
         revision++;
@@ -94,6 +103,10 @@ final class FakeTrafficMember implements AutoCloseable {
         @Override
         public void watch(TrafficWatchRequest request, StreamObserver<TrafficWatchResponse> out) {
             synchronized (FakeTrafficMember.this) {
+                if (denying) {
+                    out.onError(GrpcErrors.toGrpc(new StoreException(ErrorCode.PERMISSION_DENIED, "denied")));
+                    return;
+                }
                 followers.add(out);
                 out.onNext(state(true));
             }

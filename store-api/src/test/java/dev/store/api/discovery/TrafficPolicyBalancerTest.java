@@ -27,9 +27,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +91,23 @@ class TrafficPolicyBalancerTest {
 
     private static String versionCalled(ServiceBalancer payments, DescribedCall call) throws Exception {
         return payments.call(call, attempt -> attempt.instance().version());
+    }
+
+    @Test
+    void aCallerThatMayNotReadThePolicyIsWarnedAndStillCalls() throws Exception {
+        BlockingQueue<String> logged = new LinkedBlockingQueue<>();
+        Logger logger = Logger.getLogger(PolicyWatch.class.getName());
+        logger.setFilter(record -> logged.add(record.getLevel() + " " + record.getMessage()));
+        try {
+            member.denyPolicies();
+
+            ServiceBalancer payments = follow(subsets());
+
+            assertThat(logged.take()).startsWith("WARNING").contains("grant read", "store.traffic/payments");
+            assertThat(versionCalled(payments, DescribedCall.of("GET", "/"))).isIn("1", "2");
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test
