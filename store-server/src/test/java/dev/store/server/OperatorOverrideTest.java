@@ -155,7 +155,7 @@ class OperatorOverrideTest {
     @Test
     void theDrainOfAShutdownDoesNotLast() {
         Registration own = Registration.of("own", "h", "i").address("10.0.0.1");
-        try (StoreClient client = StoreClient.connect(node(0).clientEndpoint())) {
+        try (StoreClient client = node(0).connect()) {
             client.services().register(own).join().drain().join();
             RegisteredInstance second =
                     client.services().register(own.persistent()).join();
@@ -187,7 +187,7 @@ class OperatorOverrideTest {
         Registration ready = Registration.of("warm", "h", "i").address("10.0.0.1");
         UpdateInstanceRequest.Builder operator =
                 UpdateInstanceRequest.newBuilder().setRef(ref("warm", "h", "i"));
-        try (StoreClient client = StoreClient.connect(node(0).clientEndpoint())) {
+        try (StoreClient client = node(0).connect()) {
             client.services().register(ready).join();
             update(node(1), operator.setDraining(true));
             client.services().register(ready.draining()).join();

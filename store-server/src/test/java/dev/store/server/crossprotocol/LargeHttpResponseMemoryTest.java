@@ -58,7 +58,7 @@ class LargeHttpResponseMemoryTest {
                     "/v1/agent/service/register",
                     "{\"Name\":\"web\",\"ID\":\"" + i + "\",\"Port\":80,\"Meta\":{\"a\":\"" + "m".repeat(500) + "\"}}");
         }
-        try (StoreClient store = StoreClient.connect(cluster.node(0).clientEndpoint())) {
+        try (StoreClient store = cluster.node(0).connect()) {
             store.config()
                     .publish(Draft.of("spring/shop.properties", "a=" + "c".repeat(100_000))
                             .as(ConfigFormat.PROPERTIES))

@@ -1,5 +1,6 @@
 package dev.store.server.testing;
 
+import dev.store.api.client.StoreClient;
 import dev.store.api.internal.FreePorts;
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -344,6 +345,14 @@ public final class TestCluster implements AutoCloseable {
 
         public String clientEndpoint() {
             return "127.0.0.1:" + clientPort;
+        }
+
+        /** Opens a Java client, which the caller closes. The default timeout of 5 s would assume an idle machine. */
+        public StoreClient connect() {
+            return StoreClient.builder()
+                    .endpoints(clientEndpoint())
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
         }
 
         /** The DNS port, if {@code dns.listen} is {@link #OWN_PORT}. */

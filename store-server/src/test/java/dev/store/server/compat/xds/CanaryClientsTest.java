@@ -35,7 +35,7 @@ class CanaryClientsTest extends OneNode {
 
     @Test
     void onlyTheSelectedClientGetsTheCanaryRoutesUntilAnAbort() throws Exception {
-        try (StoreClient store = StoreClient.connect(node().clientEndpoint())) {
+        try (StoreClient store = node().connect()) {
             var chosen = subscribedClient("chosen");
             assertThat(target(chosen.next())).isEqualTo("shop");
 

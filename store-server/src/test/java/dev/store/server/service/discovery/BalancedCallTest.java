@@ -29,7 +29,7 @@ class BalancedCallTest {
     @Test
     void instanceWhoseCallsThrowIsEjected() throws Exception {
         try (TestCluster cluster = TestCluster.start(directory, 1, Map.of());
-                StoreClient store = StoreClient.connect(cluster.node(0).clientEndpoint())) {
+                StoreClient store = cluster.node(0).connect()) {
             register(cluster.node(0), persistent("s", "h", "1"));
             register(cluster.node(0), persistent("s", "h", "2"));
             try (ServiceBalancer balancer = store.services().balancer("s", BalancerOptions.DEFAULT)) {

@@ -52,7 +52,7 @@ class ServiceChannelTest {
     @BeforeEach
     void start() throws IOException {
         cluster = TestCluster.start(directory, 1, Map.of());
-        store = StoreClient.connect(cluster.node(0).clientEndpoint());
+        store = cluster.node(0).connect();
         provider = new StoreNameResolverProvider(store);
         NameResolverRegistry.getDefaultRegistry().register(provider);
     }

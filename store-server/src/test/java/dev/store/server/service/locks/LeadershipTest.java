@@ -44,8 +44,8 @@ class LeadershipTest {
     @BeforeEach
     void start() throws IOException {
         cluster = TestCluster.start(directory, 1, Map.of());
-        one = StoreClient.connect(cluster.node(0).clientEndpoint());
-        two = StoreClient.connect(cluster.node(0).clientEndpoint());
+        one = cluster.node(0).connect();
+        two = cluster.node(0).connect();
     }
 
     @AfterEach

@@ -90,7 +90,7 @@ class LargeValueTest {
                         HttpResponse.BodyHandlers.ofString());
 
         assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
-        try (StoreClient client = StoreClient.connect(follower.clientEndpoint())) {
+        try (StoreClient client = follower.connect()) {
             assertThat(client.kv()
                             .get("large/json")
                             .join()

@@ -69,8 +69,8 @@ class RegistrationTest {
     static void start(@TempDir Path directory) throws IOException {
         cluster = TestCluster.start(directory, 1, Map.of());
         member = cluster.node(0);
-        store = StoreClient.connect(member.clientEndpoint());
-        other = StoreClient.connect(member.clientEndpoint());
+        store = member.connect();
+        other = member.connect();
     }
 
     @AfterAll
