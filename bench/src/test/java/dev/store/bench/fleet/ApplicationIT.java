@@ -10,6 +10,7 @@ import dev.store.api.discovery.Registration;
 import dev.store.bench.Checkout;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.harness.Await;
+import dev.store.harness.Distribution;
 import io.grpc.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,6 +37,7 @@ class ApplicationIT {
 
     @BeforeAll
     static void startNode() {
+        Distribution.find().prepareArchive();
         cluster = LocalCluster.start(Checkout.find(), 1, "");
     }
 

@@ -6,6 +6,7 @@ import dev.store.bench.Checkout;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.stats.Measurement;
 import dev.store.harness.Await;
+import dev.store.harness.Distribution;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ class LoadIT {
 
     @Test
     void everyWorkloadRunsOnARealNodeWithoutAnError() {
+        Distribution.find().prepareArchive();
         Path directory;
         try (LocalCluster cluster = LocalCluster.start(Checkout.find(), 1, "");
                 Connections connections = new Connections(cluster.endpoints(), 2, 1)) {

@@ -35,6 +35,7 @@ public final class CliCluster implements AutoCloseable {
 
     /** Starts three nodes and waits until they have a leader. */
     public static CliCluster start(Path home, boolean secure) {
+        new Distribution(home).prepareArchive();
         try {
             Path directory = Files.createTempDirectory("store-cluster-");
             int base = StoreCommand.freeBasePort();

@@ -191,6 +191,8 @@ public record Distribution(Path home) {
         command.addAll(productMemory ? productMemory() : SMALL);
         // Test nodes are too short-lived to benefit from the C2 compiler.
         command.add("-XX:TieredStopAtLevel=1");
+        // As in bin/store, because most of the code that a start would compile never runs again.
+        command.add("-XX:CompileThresholdScaling=3");
         command.addAll(newerFlags());
         if (patches.isEmpty() && jars.equals(lib())) {
             // Any other class path invalidates the class archive.
@@ -235,7 +237,7 @@ public record Distribution(Path home) {
 
     /** Flags for the class archive that {@code bin/store} creates where it can. The archive only speeds up start-up. */
     private List<String> archiveFlags() {
-        Path archive = ARCHIVES.computeIfAbsent(home, any -> prepare());
+        Path archive = prepareArchive();
         if (archive.toFile().length() == 0) {
             return List.of();
         }
@@ -245,7 +247,14 @@ public record Distribution(Path home) {
                 : List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
     }
 
-    /** Creates the class archive if it is missing or older than the build, and returns its path. */
+    /**
+     * Creates the class archive if it is missing or older than the build, and returns its path. That can take over a
+     * minute on a busy machine, so call this before a timed wait for a node that {@code bin/store} starts.
+     */
+    public Path prepareArchive() {
+        return ARCHIVES.computeIfAbsent(home, any -> prepare());
+    }
+
     private Path prepare() {
         List<String> command = List.of(command().toString(), "server", "prepare");
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
