@@ -8,28 +8,37 @@
 
   <!-- The unpacked installation. It holds the jars that the modules have collected, so it is the same code as in a checkout. -->
   <target name="layout">
-    <delete dir="${layout}"/>
+    <property name="staged" location="${build}/staged"/>
+    <delete dir="${staged}"/>
     <!-- Packages of an earlier build must not be mistaken for packages of this one. -->
     <delete dir="${build}/packages"/>
-    <copy todir="${layout}">
+    <copy todir="${staged}">
       <fileset dir="${module}/src/layout"/>
       <fileset dir="${checkout}" includes="bin/store,LICENSE,NOTICE"/>
     </copy>
-    <copy todir="${layout}/conf">
+    <copy todir="${staged}/conf">
       <fileset dir="${checkout}/deploy" includes="systemd/*,prometheus/*,grafana/*,helm/**" excludes="**/*-test.yml"/>
     </copy>
     <exec executable="bash" failonerror="true">
       <arg file="${module}/src/build/collect-jars.sh"/>
       <arg file="${checkout}"/>
-      <arg file="${layout}/lib"/>
+      <arg file="${staged}/lib"/>
     </exec>
-    <chmod dir="${layout}/bin" includes="*" perm="755"/>
+    <chmod dir="${staged}/bin" includes="*" perm="755"/>
 
     <!-- The launcher uses a class archive only with the build that it was made from. -->
     <checksum algorithm="SHA-256" totalproperty="build.id" todir="${build}/checksums" forceoverwrite="true">
-      <fileset dir="${layout}/lib" includes="*/store-*.jar"/>
+      <fileset dir="${staged}/lib" includes="*/store-*.jar"/>
     </checksum>
-    <echo file="${layout}/lib/build-id" message="${build.id}&#10;"/>
+    <echo file="${staged}/lib/build-id" message="${build.id}&#10;"/>
+
+    <!-- An unchanged layout is not touched. It keeps its class archives, and tests can run it during the build. -->
+    <exec executable="bash" dir="${build}" failonerror="true">
+      <arg value="-c"/>
+      <arg value="if diff -rq -x 'classes-*' staged store >/dev/null 2>&amp;1; then rm -rf staged; else rm -rf store &amp;&amp; mv staged store; fi"/>
+    </exec>
+    <!-- bin/build compares the sources with the time of this file. -->
+    <touch file="${layout}/lib/build-id"/>
   </target>
 
   <!-- The files that only the packages contain: man pages, completion, license notices, and the Debian package's own files. -->

@@ -33,6 +33,9 @@
     <fileSet>
       <directory>target/store/lib</directory>
       <outputDirectory>usr/lib/store/package/lib</outputDirectory>
+      <excludes>
+        <exclude>*/classes-*/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -12,6 +12,7 @@
       <outputDirectory></outputDirectory>
       <excludes>
         <exclude>bin/*</exclude>
+        <exclude>lib/*/classes-*/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

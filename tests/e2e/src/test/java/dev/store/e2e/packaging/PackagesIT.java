@@ -85,6 +85,22 @@ class PackagesIT {
         assertThat(distribution.tarball().toFile().length()).isLessThan(115_000_000);
     }
 
+    /** Earlier tests may have left class archives in the layout. They are valid only on this machine. */
+    @Test
+    void noPackageHoldsAClassArchive() {
+        Map<String, String> packages = Map.of(
+                "TARBALL",
+                distribution.tarball().toString(),
+                "DEB",
+                distribution.debianPackage().toString());
+
+        StoreCommand.Result listing = new StoreCommand(distribution, directory, packages)
+                .shell("tar -tzf \"$TARBALL\" && dpkg-deb -c \"$DEB\"");
+
+        assertThat(listing.exitCode()).as(listing.output()).isZero();
+        assertThat(listing.output()).contains("/lib/server/").doesNotContain("/classes-");
+    }
+
     @Test
     void theSbomNamesExactlyTheBundledJars() throws IOException {
         try (Stream<Path> files = Files.walk(distribution.layout().resolve("lib"))) {
