@@ -16,6 +16,8 @@ export default async function startCluster() {
         STORE_TOKEN: "",
         // The default of 5 s assumes an idle machine.
         STORE_TIMEOUT: "60s",
+        // The warm-up takes more CPU time than the start, and these tests measure no latency.
+        STORE_NODE_WARM_UP: "false",
     });
     const destroy = async () => {
         await cli("cluster", "destroy", "--yes");

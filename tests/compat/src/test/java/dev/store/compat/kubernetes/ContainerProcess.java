@@ -45,8 +45,11 @@ final class ContainerProcess implements AutoCloseable {
         environment.put("KUBERNETES_SERVICE_PORT", String.valueOf(api.getPort()));
         environment.put("HOME", root.toString());
         environment.put("PATH", Distribution.find().layout().resolve("bin") + ":" + System.getenv("PATH"));
+        // These processes run too briefly to gain from the warm-up or the optimizing compiler.
+        environment.put("STORE_NODE_WARM_UP", "false");
         environment.put(
-                "JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + directory.resolve("hosts") + " -Duser.home=" + root);
+                "JAVA_TOOL_OPTIONS",
+                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts") + " -Duser.home=" + root);
         for (Manifest variable : container.list("env")) {
             environment.put(
                     variable.text("name"),

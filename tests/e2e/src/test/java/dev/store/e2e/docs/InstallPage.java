@@ -22,9 +22,10 @@ final class InstallPage {
     static final String CHECK = "InstallIT runs it as the final check";
     static final String REMOVAL = "InstallIT runs it to remove Store";
 
-    /** JVM flags for short-lived nodes. With -Xshare, the launcher skips the class archive, which would take longer than a test. */
+    /** Settings for short-lived nodes. With -Xshare, the launcher skips the class archive, which would take longer than a test. */
     static final String QUICK_START =
-            "STORE_SERVER_JVM_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto'";
+            "STORE_SERVER_JVM_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto'"
+                    + " STORE_JIT=throughput STORE_NODE_WARM_UP=false";
 
     private InstallPage() {}
 

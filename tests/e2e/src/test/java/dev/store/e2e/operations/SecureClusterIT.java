@@ -35,6 +35,11 @@ class SecureClusterIT {
                         // The nodes run too briefly to gain from the optimizing compiler.
                         "STORE_SERVER_JVM_OPTS",
                         "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
+                        "STORE_JIT",
+                        "throughput",
+                        // The warm-up costs more than the start. PaymentExampleIT runs it on a secured cluster.
+                        "STORE_NODE_WARM_UP",
+                        "false",
                         "PATH",
                         System.getenv("PATH")));
         port = StoreCommand.freeBasePort();
