@@ -71,12 +71,22 @@ final class OtherTenantData {
     private final List<Long> lockTokens = new ArrayList<>();
     private final Channel owner;
     private final String session;
+
+    /** A lease that no request names. */
+    private final long referenceLease;
+
     private int generation;
 
     OtherTenantData(TestAccessControl permissions, TestCluster.Node node) {
         this.victim = permissions.token(MARKER, "administrator").as(MARKER);
         this.owner = permissions.as("root");
         this.replica = node.server().replica();
+        this.referenceLease = LeaseGrpc.newBlockingStub(victim)
+                .grant(LeaseGrantRequest.newBuilder()
+                        .setNamespace("reference")
+                        .setTtlMs(LEASE_MS)
+                        .build())
+                .getLeaseId();
         for (String namespace : NAMESPACES) {
             long lease = LeaseGrpc.newBlockingStub(victim)
                     .grant(LeaseGrantRequest.newBuilder()
@@ -209,16 +219,23 @@ final class OtherTenantData {
 
     /** The time until the other tenant's leases expire, added up. Only a keepalive can make it grow. */
     long remainingLeaseMs() {
-        long sum = 0;
-        for (Map.Entry<String, Long> lease : leases.entrySet()) {
-            sum += LeaseGrpc.newBlockingStub(victim)
-                    .timeToLive(LeaseTimeToLiveRequest.newBuilder()
-                            .setNamespace(lease.getKey())
-                            .setLeaseId(lease.getValue())
-                            .build())
-                    .getRemainingMs();
-        }
-        return sum;
+        return leases.entrySet().stream()
+                .mapToLong(lease -> remainingMs(lease.getKey(), lease.getValue()))
+                .sum();
+    }
+
+    /** The time on the clock that counts TTLs. Unlike real time, it stands still while the member is stalled. */
+    long expiryClockMs() {
+        return LEASE_MS - remainingMs("reference", referenceLease);
+    }
+
+    private long remainingMs(String namespace, long lease) {
+        return LeaseGrpc.newBlockingStub(victim)
+                .timeToLive(LeaseTimeToLiveRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setLeaseId(lease)
+                        .build())
+                .getRemainingMs();
     }
 
     private void addRows(KeyspaceView view, Scope scope, Map<String, String> state) {

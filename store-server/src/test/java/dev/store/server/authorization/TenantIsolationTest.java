@@ -21,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -164,9 +163,10 @@ class TenantIsolationTest {
         try (ResponseCollector probes = new ResponseCollector()) {
             Map<String, String> before = otherTenant.state();
             long leaseMs = otherTenant.remainingLeaseMs();
-            long start = System.nanoTime();
+            long startMs = otherTenant.expiryClockMs();
             callEverything(probes, token, requests);
-            long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            long elapsedMs = otherTenant.expiryClockMs() - startMs;
+            assertThat(elapsedMs).isGreaterThan(ROUNDING_MS);
 
             Map<String, String> after = otherTenant.state();
             assertThat(after.entrySet().stream()
