@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code Xds.Rollout}. The clients are connected to another member than the one that is asked. */
 class RolloutTest {
@@ -60,7 +62,13 @@ class RolloutTest {
     private static void reply(
             ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> client, @Nullable String error)
             throws InterruptedException {
-        DeltaDiscoveryResponse response = client.next();
+        reply(client, client.next(), error);
+    }
+
+    private static void reply(
+            ScriptedClient<DeltaDiscoveryRequest, DeltaDiscoveryResponse> client,
+            DeltaDiscoveryResponse response,
+            @Nullable String error) {
         DeltaDiscoveryRequest.Builder reply = DeltaDiscoveryRequest.newBuilder()
                 .setTypeUrl(response.getTypeUrl())
                 .setResponseNonce(response.getNonce());
@@ -152,6 +160,25 @@ class RolloutTest {
         reply(proxy, null);
         assertThat(settled(fixed).getAccepted()).isEqualTo(1);
         assertThat(status(bad).getSupersededList()).containsExactly("shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theFallbackIsTheLastAcceptedTableEvenIfNewerOnesWereSentBeforeItsAck(int newer) throws Exception {
+        publishOnAllMembers("shop", "timeout: 1s");
+        var proxy = connect("envoy", "outbound");
+        publish("shop", "timeout: 2s");
+        DeltaDiscoveryResponse good = proxy.next();
+        List<DeltaDiscoveryResponse> bad = new ArrayList<>();
+        for (int i = 1; i <= newer; i++) {
+            publish("shop", "timeout: " + i + "m");
+            bad.add(proxy.next());
+        }
+
+        reply(proxy, good, null);
+        bad.forEach(table -> reply(proxy, table, "too slow"));
+
+        assertThat(proxy.next().getResourcesList()).isEqualTo(good.getResourcesList());
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.store.server.compat.xds.sidecar;
 
 import dev.store.api.v1.TrafficVersion;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  * task (pump) of the proxy's stream uses it.
  */
 public final class RouteTableAcks {
+    /** Bounds the memory for a proxy that does not reply. */
+    private static final int MAX_IN_FLIGHT = 4;
+
     private record Sent(String nonce, String version, Map<ServiceKey, TrafficVersion> policies) {}
 
+    /** The newest tables that the proxy has not replied to, oldest first. */
+    private final Deque<Sent> inFlight = new ArrayDeque<>(1);
+
     private PolicyIsolation isolation = new PolicyIsolation();
-    private @Nullable Sent sent;
     private String acceptedVersion = "";
     private String rejectedVersion = "";
     private String reason = "";
@@ -42,25 +49,36 @@ public final class RouteTableAcks {
 
     /** A table was sent in the response with this nonce. */
     public void sent(String nonce, String version, Map<ServiceKey, TrafficVersion> policies) {
-        sent = new Sent(nonce, version, policies);
+        if (inFlight.size() == MAX_IN_FLIGHT) {
+            inFlight.remove();
+        }
+        inFlight.add(new Sent(nonce, version, policies));
     }
 
     /** A table was sent whose policies are no longer known, so its reply and earlier ones say nothing about them. */
     public void sentOutdated() {
-        sent = null;
+        inFlight.clear();
     }
 
     /** Implements {@link ProxyResources#onAckOrNack}. */
     public boolean onAckOrNack(String nonce, @Nullable String error, long atMs) {
-        Sent table = sent;
-        if (table == null || !nonce.equals(table.nonce)) {
+        if (inFlight.stream().noneMatch(table -> table.nonce.equals(nonce))) {
             return false;
         }
-        sent = null;
+        Sent table;
+        do {
+            table = inFlight.remove();
+        } while (!table.nonce.equals(nonce));
+        // An ACK counts even if a newer table is in flight, because the proxy stays on this table if it rejects that
+        // one.
         if (error == null) {
             acceptedVersion = table.version;
             rejectedVersion = "";
             return isolation.accepted(table.policies);
+        }
+        if (!inFlight.isEmpty()) {
+            // The newer table may have corrected the fault.
+            return false;
         }
         rejectedVersion = table.version;
         reason = error;
