@@ -104,6 +104,7 @@
       <disallow pkg="dev.store.server"/>
       <subpackage name="consul"><allow pkg="dev.store.server.compat.consul"/></subpackage>
       <subpackage name="dns"><allow pkg="dev.store.server.compat.dns"/></subpackage>
+      <subpackage name="zookeeper"><allow pkg="dev.store.server.compat.zookeeper"/></subpackage>
       <subpackage name="etcd"><allow pkg="dev.store.server.compat.etcd"/></subpackage>
       <subpackage name="eureka"><allow pkg="dev.store.server.compat.eureka"/></subpackage>
       <subpackage name="spring"><allow pkg="dev.store.server.compat.spring"/></subpackage>

@@ -392,6 +392,21 @@ public final class Limits {
     /** Deepest nesting of etcd transactions; 1 is a transaction without nested ones. */
     public static final int ETCD_TXN_DEPTH = 32;
 
+    /** The size of a request of a ZooKeeper client. This is ZooKeeper's default for {@code jute.maxbuffer}. */
+    public static final int ZOOKEEPER_REQUEST_BYTES = 1024 * 1024 - 1;
+
+    /** The number of ZooKeeper identities of one connection, including its address. */
+    public static final int ZOOKEEPER_IDENTITIES = 32;
+
+    /** The size of a znode's path in UTF-8. */
+    public static final int ZNODE_PATH_BYTES = KEY_BYTES - 2;
+
+    /** The number of entries in the ACL of a znode. */
+    public static final int ZNODE_ACL_ENTRIES = 1_024;
+
+    /** The size of the existing znodes that one multi reads or changes, without those that it deletes. */
+    public static final int ZNODE_MULTI_BYTES = 32 * 1024 * 1024;
+
     /** Longest name of a user, in characters. */
     public static final int USER_NAME_CHARACTERS = 255;
 

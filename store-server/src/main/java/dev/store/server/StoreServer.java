@@ -227,7 +227,7 @@ public final class StoreServer implements AutoCloseable {
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
         Map<Boolean, List<ServerModule>> enabled = Stream.concat(
-                        BuiltInModules.of(threads, settings.adapters()).stream(), more.stream())
+                        BuiltInModules.of(threads, settings).stream(), more.stream())
                 .collect(Collectors.partitioningBy(module -> module.isEnabled(settings)));
         enabled.getOrDefault(false, List.of()).forEach(ServerModule::close);
         List<ServerModule> modules = enabled.getOrDefault(true, List.of());

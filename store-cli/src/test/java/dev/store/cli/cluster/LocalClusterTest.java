@@ -98,6 +98,8 @@ class LocalClusterTest {
                   listen: 127.0.0.1:17410
                 raft:
                   listen: 127.0.0.1:17411
+                zookeeper:
+                  listen: auto
                 secrets:
                   key-file: ../master.key
                 cluster:

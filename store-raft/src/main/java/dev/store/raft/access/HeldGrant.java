@@ -17,7 +17,7 @@ public record HeldGrant(String role, Grant grant, NameRange names) {
     }
 
     /** Whether the grant allows an action on at least some names of a kind in a namespace. */
-    boolean appliesTo(AccessAction action, AccessKind kind, String namespace) {
+    public boolean appliesTo(AccessAction action, AccessKind kind, String namespace) {
         return grant.getKind() == kind && grant.getActionsList().contains(action) && covers(kind, namespace);
     }
 

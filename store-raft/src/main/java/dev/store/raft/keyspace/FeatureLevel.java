@@ -50,8 +50,11 @@ public final class FeatureLevel {
      */
     public static final int PRODUCTION_CONFIG = 9;
 
+    /** The command and the records of the ZooKeeper adapter. */
+    public static final int ZOOKEEPER = 10;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = PRODUCTION_CONFIG;
+    public static final int NEWEST = ZOOKEEPER;
 
     private FeatureLevel() {}
 

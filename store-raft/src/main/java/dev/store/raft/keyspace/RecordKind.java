@@ -41,6 +41,14 @@ public enum RecordKind {
     BARRIER_PARTY('b'),
     /** A barrier or latch: name. */
     BARRIER('a'),
+    /** A ZooKeeper session, from feature level 10: number. */
+    ZNODE_SESSION('S'),
+    /** A node of ZooKeeper's tree, from feature level 10: path. */
+    ZNODE('X'),
+    /** The counts of a node's children, from feature level 10: path. */
+    ZNODE_CHILDREN('Y'),
+    /** The operations of the last ZooKeeper multi with several changes, from feature level 10: no parts. */
+    ZNODE_MULTI('M'),
     /** An empty record that is written to create a first revision, for clients that treat revision 0 as none. */
     ORIGIN('e'),
     /** A user: name. This and all following kinds exist only in the namespace {@code default}. */

@@ -76,6 +76,9 @@ public final class NodeProcess implements FatalHandler {
         if (settings.dns().chosen() && settings.adapters().isEnabled(Adapter.DNS)) {
             settings.dns().listen().ifPresent(listen -> PortCheck.checkWithUdp("dns.listen", listen));
         }
+        if (settings.zookeeper().chosen() && settings.adapters().isEnabled(Adapter.ZOOKEEPER)) {
+            settings.zookeeper().listen().ifPresent(listen -> PortCheck.check("zookeeper.listen", listen));
+        }
         DataDirectoryCheck.check(settings.node().data());
         NodeProcess process = new NodeProcess(settings);
         process.open();
@@ -178,7 +181,7 @@ public final class NodeProcess implements FatalHandler {
             throw new StartFailure(
                     ExitCode.ADDRESS_UNAVAILABLE,
                     e.getMessage()
-                            + "; give each of client.listen, raft.listen, http.listen and dns.listen a free port",
+                            + "; give each of client.listen, raft.listen, http.listen, dns.listen and zookeeper.listen a free port",
                     e);
         }
     }

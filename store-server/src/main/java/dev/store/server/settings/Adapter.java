@@ -10,7 +10,8 @@ public enum Adapter {
     SPRING("the Spring Cloud Config API"),
     EUREKA("the Eureka API"),
     DNS("DNS"),
-    XDS("xDS");
+    XDS("xDS"),
+    ZOOKEEPER("ZooKeeper's protocol");
 
     private final String title;
 

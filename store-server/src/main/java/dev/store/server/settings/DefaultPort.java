@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Computes the default address of the HTTP and DNS ports: on loopback, at a fixed offset from the client port, unless a
+ * Computes the default address of the HTTP, DNS and ZooKeeper ports: on loopback, at a fixed offset from the client port, unless a
  * member of the cluster needs that port.
  */
 final class DefaultPort {

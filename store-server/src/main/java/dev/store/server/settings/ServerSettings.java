@@ -29,7 +29,8 @@ public record ServerSettings(
         TracingSettings tracing,
         LogSettings log,
         AdapterSettings adapters,
-        SecretsSettings secrets) {
+        SecretsSettings secrets,
+        ZooKeeperSettings zookeeper) {
 
     public static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(
             NodeSettings.SECTION,
@@ -39,6 +40,7 @@ public record ServerSettings(
             ConsoleSettings.SECTION,
             DnsSettings.SECTION,
             ConsulSettings.SECTION,
+            ZooKeeperSettings.SECTION,
             RaftSettings.SECTION,
             TlsSettings.SECTION,
             ClusterSettings.SECTION,
@@ -53,7 +55,7 @@ public record ServerSettings(
             TracingSettings.SECTION,
             LogSettings.SECTION));
 
-    /** The released form without {@code adapters}, which are all enabled, and without a master key. */
+    /** The released form without {@code adapters}, which are all enabled, and without a master key or a ZooKeeper port. */
     public ServerSettings(
             NodeSettings node,
             ClientSettings client,
@@ -93,7 +95,8 @@ public record ServerSettings(
                 tracing,
                 log,
                 new AdapterSettings(Set.of()),
-                new SecretsSettings(Optional.empty()));
+                new SecretsSettings(Optional.empty()),
+                ZooKeeperSettings.DEFAULTS);
     }
 
     /** The released form without {@code console} and {@code consul}, which get their defaults. */
@@ -156,7 +159,8 @@ public record ServerSettings(
                 new TracingSettings(values),
                 new LogSettings(values),
                 new AdapterSettings(values),
-                new SecretsSettings(values));
+                new SecretsSettings(values),
+                new ZooKeeperSettings(values));
         // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
         if (values.allValid()) {
             checkPorts(values);
@@ -184,6 +188,9 @@ public record ServerSettings(
                 raft.listen(),
                 "an address other than client.listen");
         checkApart(values, HttpSettings.LISTEN, http.listen());
+        if (adapters.isEnabled(Adapter.ZOOKEEPER)) {
+            checkApart(values, ZooKeeperSettings.LISTEN, zookeeper.listen());
+        }
         if (!adapters.isEnabled(Adapter.DNS)) {
             return;
         }

@@ -4,8 +4,11 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
+import dev.store.raft.v1.ZnodeMode;
+import dev.store.raft.v1.ZnodeOp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,10 +130,21 @@ public final class DiskSpace {
     }
 
     private static boolean needsSpace(Command command) {
+        if (command.hasZnode()) {
+            boolean small = command.getSerializedSize() <= SMALL_RECORD_BYTES;
+            return command.getZnode().getWrites().getTxnsList().stream()
+                    .flatMap(txn -> txn.getOpsList().stream())
+                    .anyMatch(op -> ZnodeGrowth.isPut(op) && !(small && isPartOfLock(op)));
+        }
         if (command.getArea() == Area.AREA_RECORDS && command.getSerializedSize() <= SMALL_RECORD_BYTES) {
             return false;
         }
         return command.hasPut() || (command.hasTxn() && puts(command.getTxn()));
+    }
+
+    /** ZooKeeper's clients build locks and registrations from ephemeral nodes in containers. */
+    private static boolean isPartOfLock(ZnodeOp op) {
+        return op.getMode() == ZnodeMode.ZNODE_MODE_EPHEMERAL || op.getMode() == ZnodeMode.ZNODE_MODE_CONTAINER;
     }
 
     private static boolean puts(Txn txn) {

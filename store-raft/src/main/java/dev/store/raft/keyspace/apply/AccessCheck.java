@@ -20,6 +20,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.authz.CommandPermissions;
 import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.keyspace.mvcc.RecordSource;
+import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.Command;
 import java.util.List;
@@ -133,12 +134,18 @@ final class AccessCheck {
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,
                         "only members say how long leases live (expected: another request)");
+            case ZNODE -> {
+                if (featureLevel >= FeatureLevel.ZOOKEEPER) {
+                    new ZnodePermissions(permissions, scope.namespace()).require(command.getZnode());
+                }
+            }
             case KIND_NOT_SET -> {}
         }
         command.getRevokesList().forEach(checker::release);
     }
 
-    private PermissionSet permissions(AccessTable table, Command command) {
+    /** The grants of the caller's roles, whatever the mode. */
+    PermissionSet permissions(AccessTable table, Command command) {
         return table.permissions(command.getPrincipal(), hasOwners() ? command.getRolesList() : List.of());
     }
 

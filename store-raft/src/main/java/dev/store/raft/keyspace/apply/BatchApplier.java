@@ -28,6 +28,7 @@ import dev.store.raft.v1.Compact;
 import dev.store.raft.v1.Empty;
 import dev.store.raft.v1.Failure;
 import dev.store.raft.v1.GrantLease;
+import dev.store.raft.v1.ZnodeResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,10 +236,8 @@ final class BatchApplier {
                 case COMPACT -> result.setEmpty(compact(command.getCompact()));
                 case GRANT_LEASE, REVOKE_LEASE, RENEW_LEASES, CHECKPOINT_LEASES, EXPIRE_LEASES ->
                     leaseCommands.apply(command, scope.namespace(), result);
-                case KIND_NOT_SET ->
-                    throw new StoreException(
-                            ErrorCode.UNIMPLEMENTED,
-                            "command: of a kind that this version does not know (expected: members of one version)");
+                case ZNODE -> result.setZnode(applyZnode(command));
+                case KIND_NOT_SET -> throw unknownKind();
             }
             budget.spendResult(resultBytes(result));
             budget.require(leaseCommands.attachedKeys(command.getRevokesList()), 0);
@@ -262,11 +261,26 @@ final class BatchApplier {
         return result.setRevision(revision).build();
     }
 
+    private ZnodeResult applyZnode(Command command) {
+        if (stamp.featureLevel < FeatureLevel.ZOOKEEPER) {
+            throw unknownKind();
+        }
+        return new ZnodeCommands(this, records, command).apply(accessCheck.permissions(access.table(), command));
+    }
+
+    private static StoreException unknownKind() {
+        return new StoreException(
+                ErrorCode.UNIMPLEMENTED,
+                "command: of a kind that this version does not know (expected: members of one version)");
+    }
+
     private static int resultBytes(CommandResult.Builder result) {
         return switch (result.getResultCase()) {
             case PUT -> result.getPut().getSerializedSize();
             case DELETE -> result.getDelete().getSerializedSize();
             case TXN -> result.getTxn().getSerializedSize();
+            // A znode command has already committed, so it must not fail here. Its own size bounds its result.
+            case ZNODE -> 0;
             case GRANT_LEASE, REVOKE_LEASE, LEASES, FAILURE, EMPTY, RESULT_NOT_SET -> 0;
         };
     }

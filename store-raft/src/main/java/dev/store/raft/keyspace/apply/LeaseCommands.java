@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.access.Owner;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.keyspace.znode.StagedTree;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.WriteBatchBuffer;
 import dev.store.raft.v1.CheckpointLeases;
@@ -18,6 +19,7 @@ import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LeasesResult;
 import dev.store.raft.v1.RenewLeases;
 import dev.store.raft.v1.RevokeLeaseResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,8 +47,7 @@ final class LeaseCommands {
         switch (command.getKindCase()) {
             case GRANT_LEASE -> result.setGrantLease(grant(command.getGrantLease(), namespace, batch.owner(command)));
             case REVOKE_LEASE ->
-                result.setRevokeLease(revoke(
-                        leases.require(command.getRevokeLease().getLeaseId(), namespace), command.getPrincipal()));
+                result.setRevokeLease(revoke(command.getRevokeLease().getLeaseId(), namespace, command.getPrincipal()));
             case RENEW_LEASES -> result.setLeases(renew(command.getRenewLeases(), namespace));
             case CHECKPOINT_LEASES -> result.setLeases(checkpoint(command.getCheckpointLeases()));
             case EXPIRE_LEASES -> result.setLeases(expire(command.getExpireLeases(), command.getPrincipal()));
@@ -120,7 +121,7 @@ final class LeaseCommands {
     void revokeIfPresent(long id, String namespace, String principal) {
         LeaseState lease = leases.get(id);
         if (lease != null && lease.namespace().equals(namespace)) {
-            revoke(lease, batch.unboundedMutation(Scope.user(lease.namespace()), principal));
+            revoke(lease, batch.unboundedMutation(Scope.records(lease.namespace()), principal));
         }
     }
 
@@ -134,22 +135,29 @@ final class LeaseCommands {
         return keys;
     }
 
+    /** Revokes a lease, and fails if it does not exist. */
+    RevokeLeaseResult revoke(long id, String namespace, String principal) {
+        return revoke(leases.require(id, namespace), principal);
+    }
+
     private RevokeLeaseResult revoke(LeaseState lease, String principal) {
-        // The keys are already scoped, and may be in either area.
-        return revoke(lease, batch.mutation(Scope.user(lease.namespace()), principal));
+        return revoke(lease, batch.mutation(Scope.records(lease.namespace()), principal));
     }
 
     private RevokeLeaseResult revoke(LeaseState lease, Mutation mutation) {
+        List<ByteString> deleted = new ArrayList<>();
+        // The keys are already scoped, and may be in either area.
         for (ByteString key : batch.attachedKeys(lease)) {
-            mutation.removeFrom(lease.id(), key);
+            if (mutation.removeFrom(lease.id(), key)) {
+                deleted.add(key);
+            }
         }
+        StagedTree.updateParents(deleted, mutation.records(), Scope.records(lease.namespace()), mutation);
         batch.commit(mutation);
         leases.remove(lease.id(), writeBatch);
         changed.remove(lease.id());
         removed.add(lease.id());
-        return RevokeLeaseResult.newBuilder()
-                .setDeleted(mutation.changes().size())
-                .build();
+        return RevokeLeaseResult.newBuilder().setDeleted(deleted.size()).build();
     }
 
     private LeasesResult renew(RenewLeases renew, String namespace) {

@@ -209,12 +209,14 @@ final class Mutation implements TxnEvaluator.Effects {
         return bytes;
     }
 
-    /** Deletes a key if it is attached to a lease. */
-    void removeFrom(long leaseId, ByteString scopedKey) {
+    /** Deletes a key if it is attached to a lease, and returns whether it was. */
+    boolean removeFrom(long leaseId, ByteString scopedKey) {
         KeyRecord previous = records.get(scopedKey);
-        if (previous != null && previous.leaseId() == leaseId) {
-            remove(scopedKey, previous);
+        if (previous == null || previous.leaseId() != leaseId) {
+            return false;
         }
+        remove(scopedKey, previous);
+        return true;
     }
 
     /** The changes in the number of keys on each lease, to be committed with the events. */

@@ -172,6 +172,25 @@ public final class Authorizer {
         }
     }
 
+    /**
+     * Audits a write that is not a gRPC call, if writes are recorded.
+     *
+     * @param failure why it failed; null if it succeeded
+     * @param definite false if it may have taken effect despite the failure
+     */
+    public void recordWrite(
+            Caller caller, String method, Message request, long revision, @Nullable String failure, boolean definite) {
+        AuditRecorder by = recorder;
+        if (by == null || !by.wants(MethodPermission.AuditCategory.WRITE)) {
+            return;
+        }
+        if (failure == null) {
+            by.done(caller, MethodPermission.AuditCategory.WRITE, method, request, revision);
+        } else {
+            by.failed(caller, MethodPermission.AuditCategory.WRITE, method, request, failure, definite);
+        }
+    }
+
     /** Audits that the content of a secret entry was read. The request names the entry and its version. */
     public void recordReveal(Caller caller, String method, Message request) {
         AuditRecorder by = recorder;
@@ -322,6 +341,11 @@ public final class Authorizer {
     /** Whether access control is off. */
     public boolean isAccessControlOff() {
         return table().mode() == AccessMode.ACCESS_MODE_OFF;
+    }
+
+    /** Whether the credential of a caller that {@link #authorize} returned is still valid. */
+    public boolean isValid(Caller caller) {
+        return isValid(new CallerResolver.Authenticated(caller, caller.claims().expiresAtMs()));
     }
 
     /** Whether the caller's credential is still valid. */

@@ -117,10 +117,13 @@ public final class Quotas implements AppliedListener {
     }
 
     private @Nullable CompletableFuture<Void> check(Tenant tenant, UsageGrowth growth) {
-        if (!growth.isWrite()) {
+        long writes = growth.writes();
+        if (writes == 0) {
             return null;
         }
-        tenant.requireWithinRate();
+        for (long i = 0; i < writes; i++) {
+            tenant.requireWithinRate();
+        }
         if (growth.leases() > 0 && tenant.quota().getLeases() > 0) {
             tenant.requireRoomForLeases(leases(tenant.namespace()), growth.leases());
         }

@@ -11,8 +11,10 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
+import dev.store.raft.v1.ZnodeCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,7 @@ final class UsageGrowth {
     private final Scope scope;
     private final int leases;
     private final List<Branch> branches = new ArrayList<>();
+    private final ZnodeCommand znodes;
     private boolean writes;
 
     /**
@@ -43,7 +46,9 @@ final class UsageGrowth {
 
     UsageGrowth(String namespace, Command command) {
         scope = command.getArea() == Area.AREA_RECORDS ? Scope.records(namespace) : Scope.user(namespace);
-        leases = Math.max(0, command.getGrantsCount() + (command.hasGrantLease() ? 1 : 0) - command.getRevokesCount());
+        znodes = command.getZnode();
+        int granted = command.getGrantsCount() + (command.hasGrantLease() || znodes.hasOpen() ? 1 : 0);
+        leases = Math.max(0, granted - command.getRevokesCount());
         if (command.hasPut()) {
             addBranch(List.of(TxnOp.newBuilder().setPut(command.getPut()).build()));
         } else if (command.hasTxn() && !(isOfRecords() && QuotaExemptions.deletesConfiguration(command.getTxn()))) {
@@ -82,14 +87,18 @@ final class UsageGrowth {
         return leases;
     }
 
-    /** Whether the command counts against the write rate. One that only deletes does not. */
-    boolean isWrite() {
-        return writes || leases > 0;
+    /** How often the command counts against the write rate. A request that only deletes does not. */
+    long writes() {
+        return writes || leases > 0
+                ? 1
+                : znodes.getWrites().getTxnsList().stream()
+                        .filter(txn -> txn.getOpsList().stream().anyMatch(ZnodeGrowth::isPut))
+                        .count();
     }
 
     /** An upper bound that needs no read: it assumes that all keys are new and that nothing is deleted. */
     StorageUsage atMost() {
-        StorageUsage most = StorageUsage.NONE;
+        StorageUsage most = usage(ZnodeGrowth.of(znodes, path -> null));
         for (Branch branch : branches) {
             StorageUsage sum = StorageUsage.NONE;
             for (Put put : branch.puts) {
@@ -105,7 +114,7 @@ final class UsageGrowth {
 
     /** The net growth, given what is stored now. */
     StorageUsage net(KeyspaceView view) {
-        StorageUsage most = StorageUsage.NONE;
+        StorageUsage most = usage(ZnodeGrowth.of(znodes, path -> ZnodeGrowth.read(view, scope, path)));
         for (Branch branch : branches) {
             StorageUsage sum = StorageUsage.NONE;
             for (Put put : branch.puts) {
@@ -143,6 +152,10 @@ final class UsageGrowth {
             }
         }
         return left;
+    }
+
+    private static StorageUsage usage(ZnodeGrowth growth) {
+        return new StorageUsage(growth.nodes(), growth.bytes());
     }
 
     private static StorageUsage size(Put put) {

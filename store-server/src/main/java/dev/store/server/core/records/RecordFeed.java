@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * are dropped and the views are reloaded, which bounds memory.
  */
 public final class RecordFeed implements AppliedListener, AutoCloseable {
+    /** The detail of a {@link #rejection}, which tells it from an overload that passes by itself. */
+    public static final String FULL_VIEW = "memory_for";
+
     private static final Logger LOG = LoggerFactory.getLogger(RecordFeed.class);
 
     /** If more bytes of changes than this are queued, the views are reloaded instead. */

@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.Command;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -36,14 +37,17 @@ final class RecordMemoryLimit {
         String namespace = Scope.records(command.getNamespace()).namespace();
         for (RecordView view : views) {
             ViewMemory memory = view.memory();
-            if ((allFull || memory.isFull()) && adds(view, namespace, command.getTxn())) {
+            if ((allFull || memory.isFull())
+                    && (adds(view, namespace, command.getTxn()) || view.needsMemory(command))) {
                 String held = memory.isFull()
                         ? memory.heldBytes() + " bytes (expected: less than " + memory.maxBytes()
                         : memory.heldBytes()
                                 + " bytes, and the overall memory budget is full (see store status; expected: free memory";
                 return Optional.of(new StoreException(
                         ErrorCode.OVERLOADED,
-                        "memory for " + memory.of() + ": " + held + "; delete some, or raise -Xmx on all members)"));
+                        "memory for " + memory.of() + ": " + held + "; delete some, or raise -Xmx on all members)",
+                        Map.of(RecordFeed.FULL_VIEW, memory.of()),
+                        null));
             }
         }
         return Optional.empty();

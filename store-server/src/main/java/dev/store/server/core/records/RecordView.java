@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.Command;
 import java.util.List;
 import java.util.Set;
 
@@ -36,6 +37,11 @@ public interface RecordView {
      * call this, and the result may not reflect the latest writes.
      */
     boolean needsMemory(String namespace, RecordKind kind, Put put);
+
+    /** Like the other overload, for a command that is not a transaction and determines its records when it is applied. */
+    default boolean needsMemory(Command command) {
+        return false;
+    }
 
     /** Applies the changes of one revision, in transaction order, filtered to the view's kinds. */
     void apply(long revision, List<RecordChange> changes);

@@ -6,6 +6,7 @@ import dev.store.server.compat.etcd.EtcdModule;
 import dev.store.server.compat.eureka.EurekaModule;
 import dev.store.server.compat.spring.SpringModule;
 import dev.store.server.compat.xds.XdsModule;
+import dev.store.server.compat.zookeeper.ZooKeeperModule;
 import dev.store.server.console.ConsoleModule;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.gateway.GatewayCertificates;
@@ -31,6 +32,7 @@ import dev.store.server.service.traffic.GatewayModule;
 import dev.store.server.service.traffic.TrafficModule;
 import dev.store.server.settings.Adapter;
 import dev.store.server.settings.AdapterSettings;
+import dev.store.server.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,7 +40,8 @@ import java.util.List;
 public final class BuiltInModules {
     private BuiltInModules() {}
 
-    public static List<ServerModule> of(NodeThreads threads, AdapterSettings adapters) {
+    public static List<ServerModule> of(NodeThreads threads, ServerSettings settings) {
+        AdapterSettings adapters = settings.adapters();
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         DiscoveryModule services = new DiscoveryModule();
@@ -78,6 +81,7 @@ public final class BuiltInModules {
                         case XDS ->
                             new XdsModule(services.known(), policies, gateways, certificates, threads.watches());
                         case JSON -> new ConsoleModule();
+                        case ZOOKEEPER -> new ZooKeeperModule(settings.zookeeper());
                     };
             modules.add(module);
         }

@@ -36,7 +36,7 @@ record DisabledAdapter(Adapter adapter) implements ServerModule {
         return switch (adapter) {
             case ETCD -> List.of("etcdserverpb.", "v3lockpb.", "v3electionpb.");
             case XDS -> List.of("envoy.service.", "store.v1.Xds/");
-            case CONSUL, EUREKA, SPRING, DNS, JSON -> List.of();
+            case CONSUL, EUREKA, SPRING, DNS, JSON, ZOOKEEPER -> List.of();
         };
     }
 
@@ -46,7 +46,7 @@ record DisabledAdapter(Adapter adapter) implements ServerModule {
             case CONSUL -> List.of("/v1/");
             case EUREKA -> List.of("/eureka/");
             case SPRING -> List.of("/spring/");
-            case DNS -> List.of();
+            case DNS, ZOOKEEPER -> List.of();
             case XDS -> List.of("/api/v1/xds/", "/sd/prometheus/proxies");
             case JSON -> List.of("/api/v1/", "/ui/", "/ui");
         };

@@ -55,7 +55,7 @@ final class ScratchNode implements AutoCloseable {
     /** @param real supplies the settings, and the parts that the modules require but no request of the warm-up reaches */
     ScratchNode(ServerContext real) throws IOException {
         ServerSettings settings = real.settings();
-        for (ServerModule module : BuiltInModules.of(threads, settings.adapters())) {
+        for (ServerModule module : BuiltInModules.of(threads, settings)) {
             if (SERVICES.contains(module.getClass())
                     || (settings.adapters().isEnabled(Adapter.ETCD) && module instanceof EtcdModule)) {
                 modules.add(module);

@@ -50,6 +50,7 @@ final class RequestNames {
             "client_endpoint",
             "peerURLs",
             "election",
+            "znode",
             "lock");
 
     /** The numbers that are not written, because they let a client replay an operation or use a lock. */

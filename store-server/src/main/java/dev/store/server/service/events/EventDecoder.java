@@ -88,6 +88,8 @@ final class EventDecoder {
             case HEARTBEAT, OVERRIDE, CONFIG, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
             // Reviews belong in the audit log. An approval has the events of its write.
             case APPROVAL_RULE, CHANGE_REQUEST, CHANGE_CONTENT -> null;
+            // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.
+            case ZNODE, ZNODE_CHILDREN, ZNODE_SESSION, ZNODE_MULTI -> null;
         };
     }
 }

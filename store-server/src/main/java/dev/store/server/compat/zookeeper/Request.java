@@ -1,0 +1,79 @@
+package dev.store.server.compat.zookeeper;
+
+import com.google.protobuf.ByteString;
+import dev.store.raft.keyspace.znode.ZnodePermissions;
+import dev.store.raft.v1.ZnodeTxn;
+import java.util.List;
+
+/**
+ * A decoded request of a ZooKeeper client.
+ *
+ * @param xid the client's number of the request, which the response repeats
+ * @param memoryBytes the approximate memory of this object
+ */
+record Request(int xid, OpCode op, Body body, long memoryBytes) {
+    /** The arguments of a request. */
+    sealed interface Body {}
+
+    /**
+     * The arguments of a request about one node, and of those without arguments.
+     *
+     * @param option 1 if a read sets a watch; the mode of addWatch; the type of checkWatches and removeWatches
+     */
+    record Read(OpCode op, String path, int option) implements Body {}
+
+    record MultiRead(List<Read> reads) implements Body {}
+
+    /**
+     * A write or a multi. Its ACLs are still as the client sent them.
+     *
+     * @param ops the code of each operation, which determines the form of its result
+     */
+    record Write(List<OpCode> ops, ZnodeTxn txn) implements Body {}
+
+    record Auth(String scheme, ByteString credential) implements Body {
+        /** Omits the credential. */
+        @Override
+        public String toString() {
+            return scheme;
+        }
+    }
+
+    /**
+     * The watches that a client had on its previous connection.
+     *
+     * @param zxid the last revision that the client has seen
+     */
+    record SetWatches(
+            long zxid,
+            List<String> data,
+            List<String> exist,
+            List<String> child,
+            List<String> persistent,
+            List<String> recursive)
+            implements Body {}
+
+    /** Fails unless Store's permissions allow this request. Watch events are checked when they are sent. */
+    void check(ZnodePermissions permissions) {
+        if (body instanceof Write write) {
+            permissions.require(write.txn);
+        } else if (body instanceof MultiRead multi) {
+            multi.reads.forEach(read -> check(read, permissions));
+        } else if (body instanceof Read read) {
+            check(read, permissions);
+        } else if (body instanceof SetWatches) {
+            permissions.requireSession();
+        }
+    }
+
+    private static void check(Read read, ZnodePermissions permissions) {
+        switch (read.op) {
+            case GET_DATA, GET_ACL -> permissions.requireRead(read.path);
+            case GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER -> permissions.requireList(read.path);
+            case EXISTS, ADD_WATCH -> permissions.requireStat(read.path);
+            case SYNC, GET_EPHEMERALS -> permissions.requireSession();
+            // The others concern only the connection itself.
+            default -> {}
+        }
+    }
+}

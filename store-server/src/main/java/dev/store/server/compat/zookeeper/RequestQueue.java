@@ -1,0 +1,300 @@
+package dev.store.server.compat.zookeeper;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.znode.ZnodeError;
+import dev.store.raft.keyspace.znode.ZnodeException;
+import dev.store.raft.v1.ZnodeTxn;
+import dev.store.raft.v1.ZnodeTxnResult;
+import dev.store.raft.v1.ZnodeWrites;
+import dev.store.server.core.records.RecordFeed;
+import java.util.ArrayDeque;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the requests of one connection in the order in which they were sent. Only the connection's event loop uses it.
+ *
+ * <p>At most one command is in flight, because commands that a follower forwards can overtake each other. The writes that have
+ * queued up behind it share the next command.
+ */
+final class RequestQueue {
+    /** The socket is not read while the queue holds this much. */
+    private static final int QUEUE_BYTES = 256 << 10;
+
+    private static final int BATCH_REQUESTS = 256;
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final long RETRY_MS = 50;
+
+    /** The failures of a command that changed nothing, and that concern its requests and not the connection. */
+    private static final Set<ErrorCode> EXPECTED_REFUSALS = EnumSet.of(
+            ErrorCode.OVERLOADED,
+            ErrorCode.QUOTA_RATE,
+            ErrorCode.QUOTA_EXCEEDED,
+            ErrorCode.NO_SPACE,
+            ErrorCode.TOO_LARGE,
+            ErrorCode.PERMISSION_DENIED);
+
+    private final Shared shared;
+    private final Connection connection;
+    private final ClientIdentity client;
+    private final Outbox outbox;
+    private final ConnectionMemory.Account memory;
+    private final ArrayDeque<Request> queue = new ArrayDeque<>();
+    private long queuedBytes;
+
+    /** Whether the first request waits for a future. */
+    private boolean waiting;
+
+    /** Whether the first request has passed {@link ClientIdentity#authorize}. */
+    private boolean authorized;
+
+    /** This many of the first requests are sent one by one, because a command that they shared was refused. */
+    private int unbatched;
+
+    RequestQueue(
+            Shared shared,
+            Connection connection,
+            ClientIdentity client,
+            Outbox outbox,
+            ConnectionMemory.Account memory) {
+        this.shared = shared;
+        this.connection = connection;
+        this.client = client;
+        this.outbox = outbox;
+        this.memory = memory;
+    }
+
+    void add(Request request) {
+        queue.add(request);
+        queuedBytes += request.memoryBytes();
+        memory.add(request.memoryBytes());
+        if (queuedBytes >= QUEUE_BYTES) {
+            connection.setReading(false);
+        }
+    }
+
+    /** Serves requests until one has to wait, or the client has to read first. */
+    void serve() {
+        do {
+            while (canServe()) {
+                serve(queue.element());
+            }
+            outbox.flush();
+        } while (canServe());
+        connection.setReading(queuedBytes < QUEUE_BYTES);
+    }
+
+    private boolean canServe() {
+        return !waiting && !queue.isEmpty() && outbox.hasRoom() && connection.isServing();
+    }
+
+    private void serve(Request request) {
+        // The client cannot ping while its socket is not read.
+        connection.touch();
+        Session session = connection.attachment().session();
+        if (client.isRevoked()) {
+            connection.lost("the credential is no longer valid");
+        } else if (!session.isStored() && request.op() != OpCode.CLOSE_SESSION && client.mayOpenSession()) {
+            waiting = true;
+            connection.store(session, () -> waiting = false);
+        } else if (!authorized && !client.passes(request::check)) {
+            await(client.authorize(request.op().method(), request::check), done -> authorized = true, this::denied);
+        } else if (request.body() instanceof Request.Write) {
+            write(session);
+        } else if (request.body() instanceof Request.Auth auth) {
+            await(client.authenticate(auth), done -> respond(ZnodeError.OK, ByteString.EMPTY), this::authFailed);
+        } else {
+            serveOther(request, session);
+        }
+    }
+
+    private void serveOther(Request request, Session session) {
+        switch (request.op()) {
+            case PING -> respond(ZnodeError.OK, ByteString.EMPTY);
+            case WHO_AM_I -> respond(ZnodeError.OK, whoAmI());
+            case SYNC -> {
+                ByteString path = new JuteWriter()
+                        .writeString(((Request.Read) request.body()).path())
+                        .toByteString();
+                await(shared.store().sync(), done -> respond(ZnodeError.OK, path), this::retry);
+            }
+            case CLOSE_SESSION -> close(session);
+            case RECONFIG -> refuse(ZnodeError.RECONFIG_DISABLED, "refused reconfig", "use \"store member\" instead");
+            case SASL -> {
+                refuse(ZnodeError.AUTH_FAILED, "refused SASL", "use a client certificate or a token instead");
+                connection.finish();
+            }
+            case UNKNOWN -> {
+                refuse(ZnodeError.UNIMPLEMENTED, "refused an operation", "its code is unknown");
+                connection.finish();
+            }
+            default -> read(request);
+        }
+    }
+
+    private void read(Request request) {
+        shared.tree().serve((nodes, watches) -> {
+            try {
+                ByteString body = new TreeReader(nodes, watches, connection.attachment(), client).read(request.body());
+                respond(ZnodeError.OK, body);
+            } catch (ZnodeException e) {
+                respond(e.error(), ByteString.EMPTY);
+            } catch (StoreException e) {
+                // Clients ignore the result of setWatches, and would silently lack watches.
+                if (request.body() instanceof Request.SetWatches) {
+                    throw e;
+                }
+                refuse(ZnodeError.QUOTA_EXCEEDED, "refused a watch", e.getMessage());
+            }
+        });
+    }
+
+    private ByteString whoAmI() {
+        JuteWriter out = new JuteWriter().writeInt(client.identities().size());
+        client.identities()
+                .forEach(identity -> out.writeString(identity.getScheme()).writeString(AclRequests.user(identity)));
+        return out.toByteString();
+    }
+
+    private void close(Session session) {
+        connection.beginClosing();
+        CompletableFuture<?> closed = session.isStored()
+                ? shared.store().commit(client.caller(), session.command().setClose(true))
+                : CompletableFuture.completedFuture(null);
+        connection.after(closed, done -> {
+            respond(ZnodeError.OK, ByteString.EMPTY);
+            connection.finish();
+        });
+    }
+
+    private void write(Session session) {
+        ZnodeWrites.Builder writes = ZnodeWrites.newBuilder().addAllIdentities(client.identities());
+        long bytes = 0;
+        for (Request request : queue) {
+            if (!(request.body() instanceof Request.Write write)) {
+                break;
+            }
+            ZnodeTxn txn = AclRequests.resolve(write.txn(), client.identities());
+            bytes += txn.getSerializedSize();
+            int count = writes.getTxnsCount();
+            if (count > 0
+                    && (unbatched > 0
+                            || count == BATCH_REQUESTS
+                            || bytes > BATCH_BYTES
+                            || !client.passes(request::check))) {
+                break;
+            }
+            writes.addTxns(txn);
+        }
+        int count = writes.getTxnsCount();
+        await(
+                shared.store().commit(client.caller(), session.command().setWrites(writes)),
+                result -> result.getTxnsList().forEach(this::written),
+                failure -> writeFailed(failure, count));
+    }
+
+    private void written(ZnodeTxnResult result) {
+        Request request = queue.element();
+        audit(
+                result.getRevision(),
+                result.getError() == 0 ? null : ZnodeError.of(result.getError()).name(),
+                true);
+        respond(WriteResponses.error(request, result), WriteResponses.body(request, result));
+    }
+
+    private void writeFailed(StoreException failure, int count) {
+        ErrorCode code = failure.code();
+        boolean memoryIsFull = failure.details().containsKey(RecordFeed.FULL_VIEW);
+        if (code == ErrorCode.OVERLOADED && !memoryIsFull) {
+            retry(failure);
+        } else if (!EXPECTED_REFUSALS.contains(code)) {
+            queue.stream().limit(count).forEach(request -> audit(request, 0, failure.getMessage(), false));
+            throw failure;
+        } else if (count > 1) {
+            unbatched = count;
+        } else if (code == ErrorCode.QUOTA_RATE) {
+            retry(failure);
+        } else if (code == ErrorCode.PERMISSION_DENIED) {
+            shared.context()
+                    .authorizer()
+                    .reportDenial(client.caller(), queue.element().op().method(), failure, true);
+            denied(failure);
+        } else {
+            audit(0, failure.getMessage(), true);
+            refuse(ZnodeError.QUOTA_EXCEEDED, "refused a write", failure.getMessage());
+        }
+    }
+
+    /** Serves the first request again after a pause, if it was refused only because of the load. */
+    private void retry(StoreException failure) {
+        if (failure.code() != ErrorCode.OVERLOADED && failure.code() != ErrorCode.QUOTA_RATE) {
+            throw failure;
+        }
+        String after = failure.details().get("retry_after_ms");
+        await(connection.delay(after == null ? RETRY_MS : Long.parseLong(after)), done -> {}, this::retry);
+    }
+
+    private void denied(StoreException failure) {
+        if (failure.code() != ErrorCode.PERMISSION_DENIED) {
+            throw failure;
+        }
+        refuse(ZnodeError.NO_AUTH, "denied a request", failure.getMessage());
+    }
+
+    /** A client gives up for good after this error, so any other failure only closes the connection. */
+    private void authFailed(StoreException failure) {
+        if (failure.code() != ErrorCode.UNAUTHENTICATED) {
+            throw failure;
+        }
+        refuse(ZnodeError.AUTH_FAILED, "refused a credential", failure.getMessage());
+        connection.finish();
+    }
+
+    private <T> void await(CompletableFuture<T> future, Consumer<T> success, Consumer<StoreException> failure) {
+        waiting = true;
+        connection.after(
+                future,
+                result -> {
+                    waiting = false;
+                    success.accept(result);
+                },
+                thrown -> {
+                    waiting = false;
+                    failure.accept(thrown);
+                });
+    }
+
+    private void audit(long revision, @Nullable String failure, boolean definite) {
+        audit(queue.element(), revision, failure, definite);
+    }
+
+    private void audit(Request request, long revision, @Nullable String failure, boolean definite) {
+        ZnodeTxn txn = ((Request.Write) request.body()).txn();
+        shared.context()
+                .authorizer()
+                .recordWrite(client.caller(), request.op().method(), txn, revision, failure, definite);
+    }
+
+    private void refuse(ZnodeError error, String what, @Nullable String reason) {
+        shared.refusals().log(what, client.caller(), reason);
+        respond(error, ByteString.EMPTY);
+    }
+
+    /** Completes the first request. */
+    private void respond(ZnodeError error, ByteString body) {
+        Request request = queue.remove();
+        queuedBytes -= request.memoryBytes();
+        memory.add(-request.memoryBytes());
+        authorized = false;
+        unbatched = Math.max(0, unbatched - 1);
+        // Until setWatches is served, a client must keep the zxid of its previous connection.
+        boolean hasZxid = connection.attachment().session().isStored() && request.op() != OpCode.AUTH;
+        outbox.add(JuteWriter.response(request.xid(), hasZxid ? shared.tree().zxid() : 0, error, body));
+        shared.metrics().count(request.op(), error);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.store.server.compat.zookeeper;
+
+import dev.store.api.error.StoreException;
+import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.module.ServerContext;
+
+/** The parts of the adapter that all its connections share. */
+record Shared(
+        ServerContext context,
+        GrpcPort limits,
+        ZnodeTree tree,
+        ZnodeStore store,
+        ConnectionMemory memory,
+        ZooKeeperMetrics metrics,
+        RefusalLog refusals) {
+    /** The memory of a watch besides its path. */
+    private static final int WATCH_BYTES = 280;
+
+    String namespace() {
+        return context.settings().zookeeper().namespace();
+    }
+
+    /** Counts a watch against the member's memory and the namespace's quota, and returns the action that releases it. */
+    Runnable admitWatch(String path) {
+        int bytes = WATCH_BYTES + path.length();
+        limits.calls().reserveSubscription(bytes);
+        try {
+            Runnable quota = context.quotas().watch(namespace());
+            return () -> {
+                quota.run();
+                limits.calls().releaseSubscription(bytes);
+            };
+        } catch (StoreException e) {
+            limits.calls().releaseSubscription(bytes);
+            throw e;
+        }
+    }
+}

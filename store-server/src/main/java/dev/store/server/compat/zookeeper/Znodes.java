@@ -1,0 +1,176 @@
+package dev.store.server.compat.zookeeper;
+
+import com.google.protobuf.ByteString;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.znode.Znode;
+import dev.store.raft.keyspace.znode.ZnodePaths;
+import dev.store.raft.v1.ZnodeAcl;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes of the tree in memory. The monitor of the {@link ZnodeTree} guards it. */
+final class Znodes {
+    /** The memory of a node besides its path and record. */
+    private static final int NODE_BYTES = 400;
+
+    private static final int ACL_ENTRY_BYTES = 200;
+    private static final ByteString NO_CHILDREN = new JuteWriter().writeInt(0).toByteString();
+
+    private final Map<String, Entry> byPath = new HashMap<>();
+    private final Map<Long, Set<String>> ephemerals = new HashMap<>();
+
+    /** The paths of containers and TTL nodes. */
+    private final Set<String> expirable = new HashSet<>();
+
+    private long heldBytes;
+
+    private static final class Entry {
+        Znode node;
+
+        /** The names of the children; null if there are none. */
+        @Nullable
+        Set<String> children;
+
+        /** The serialized names, which all readers share until the next change. */
+        @Nullable
+        ByteString listing;
+
+        Entry(Znode node) {
+            this.node = node;
+        }
+    }
+
+    Znodes() {
+        Znode.BUILT_IN.forEach(this::put);
+    }
+
+    int size() {
+        return byPath.size();
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    @Nullable
+    Znode find(String path) {
+        Entry entry = byPath.get(path);
+        return entry == null ? null : entry.node;
+    }
+
+    /** The names of a node's children; none if it does not exist. The set is valid only while the monitor is held. */
+    Set<String> children(String path) {
+        Entry entry = byPath.get(path);
+        return entry == null || entry.children == null ? Set.of() : entry.children;
+    }
+
+    /** The names of a node's children, serialized as a vector. */
+    ByteString listing(String path) {
+        Entry entry = byPath.get(path);
+        if (entry == null || entry.children == null) {
+            return NO_CHILDREN;
+        }
+        if (entry.listing == null) {
+            entry.listing = new JuteWriter().writeStrings(entry.children).toByteString();
+        }
+        return entry.listing;
+    }
+
+    int countDescendants(String path) {
+        int count = 0;
+        Deque<String> parents = new ArrayDeque<>(List.of(path));
+        while (!parents.isEmpty()) {
+            String parent = parents.pop();
+            for (String child : children(parent)) {
+                parents.push(ZnodePaths.below(parent) + child);
+                count++;
+            }
+        }
+        return count;
+    }
+
+    Set<String> ephemerals(long sessionId) {
+        return ephemerals.getOrDefault(sessionId, Set.of());
+    }
+
+    /** The containers and TTL nodes that should be deleted at a time. */
+    List<String> expired(long nowMs) {
+        return expirable.stream()
+                .filter(path -> Objects.requireNonNull(find(path)).isExpired(nowMs))
+                .toList();
+    }
+
+    /** Applies a node's record; null if it was deleted. A revision has the records of parents before those of children. */
+    void applyNode(String path, @Nullable KeyRecord stored) {
+        Znode before = find(path);
+        if (before != null) {
+            unindex(path, before);
+        }
+        if (stored != null) {
+            put(path, Znode.of(stored, before));
+        } else if (byPath.remove(path) != null) {
+            link(path, false);
+        }
+    }
+
+    void applyChildren(String path, @Nullable KeyRecord stored) {
+        Entry entry = byPath.get(path);
+        if (entry != null) {
+            entry.node = entry.node.withChildren(stored);
+        }
+    }
+
+    private void put(String path, Znode node) {
+        Entry entry = byPath.get(path);
+        if (entry == null) {
+            byPath.put(path, new Entry(node));
+            link(path, true);
+        } else {
+            entry.node = node;
+        }
+        heldBytes += bytes(path, node);
+        switch (node.value().getMode()) {
+            case ZNODE_MODE_EPHEMERAL ->
+                ephemerals.computeIfAbsent(node.owner(), id -> new HashSet<>(2)).add(path);
+            case ZNODE_MODE_CONTAINER, ZNODE_MODE_TTL -> expirable.add(path);
+            case ZNODE_MODE_PERSISTENT, UNRECOGNIZED -> {}
+        }
+    }
+
+    private void unindex(String path, Znode node) {
+        heldBytes -= bytes(path, node);
+        expirable.remove(path);
+        ephemerals.computeIfPresent(node.owner(), (id, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
+    }
+
+    private void link(String path, boolean present) {
+        Entry parent = path.equals(ZnodePaths.ROOT) ? null : byPath.get(ZnodePaths.parent(path));
+        if (parent == null) {
+            return;
+        }
+        Set<String> names = parent.children == null ? new HashSet<>() : parent.children;
+        if (present) {
+            names.add(ZnodePaths.name(path));
+        } else {
+            names.remove(ZnodePaths.name(path));
+        }
+        parent.children = names.isEmpty() ? null : names;
+        parent.listing = null;
+    }
+
+    /** The name is also held in the parent's set and listing. */
+    private static long bytes(String path, Znode node) {
+        long aclBytes = 0;
+        for (ZnodeAcl entry : node.value().getAclList()) {
+            aclBytes += ACL_ENTRY_BYTES + entry.getSerializedSize();
+        }
+        return NODE_BYTES + 4L * path.length() + node.value().getSerializedSize() + aclBytes;
+    }
+}

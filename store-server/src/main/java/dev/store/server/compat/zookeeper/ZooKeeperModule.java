@@ -1,0 +1,87 @@
+package dev.store.server.compat.zookeeper;
+
+import dev.store.api.error.StoreException;
+import dev.store.server.core.memory.ResponseMemory;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.settings.ZooKeeperSettings;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server module that serves ZooKeeper's protocol. The tree and the leader's jobs also run on a member without the port,
+ * because any member can become the leader.
+ */
+public final class ZooKeeperModule implements ServerModule {
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperModule.class);
+
+    private final ZnodeTree tree;
+    private final ZooKeeperMetrics metrics = new ZooKeeperMetrics();
+    private volatile @Nullable ZooKeeperPort port;
+
+    public ZooKeeperModule(ZooKeeperSettings settings) {
+        this.tree = new ZnodeTree(settings.namespace());
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(tree);
+    }
+
+    @Override
+    public void open(ServerContext context, Ports ports) throws IOException {
+        ZooKeeperSettings settings = context.settings().zookeeper();
+        ZnodeStore store = new ZnodeStore(context, tree);
+        context.everyOnLeader(settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store));
+        if (settings.listen().isEmpty()) {
+            return;
+        }
+        ConnectionMemory memory =
+                new ConnectionMemory(ResponseMemory.ofProcess().maxBytes());
+        try {
+            port = new ZooKeeperPort(
+                    settings.listen().get(),
+                    new Shared(context, ports.grpc(), tree, store, memory, metrics, new RefusalLog()));
+        } catch (IOException e) {
+            if (settings.chosen()) {
+                throw e;
+            }
+            LOG.warn("the ZooKeeper port stays closed: {} (set zookeeper.listen to another address)", e.getMessage());
+        }
+    }
+
+    @Override
+    public void measure(MetricsCollector all) {
+        ZooKeeperPort open = port;
+        if (open != null) {
+            metrics.measure(all, tree.counts(), open.connections());
+        }
+    }
+
+    @Override
+    public void onLeaderLost(StoreException cause) {
+        ZooKeeperPort open = port;
+        if (open != null) {
+            open.disconnectAll();
+        }
+    }
+
+    @Override
+    public void stop() {
+        ZooKeeperPort open = port;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}
