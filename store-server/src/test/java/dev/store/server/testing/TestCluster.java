@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * JVM.
  */
 public final class TestCluster implements AutoCloseable {
-    /** A value of {@code dns.listen} that gives each node a free port. */
+    /** A value of {@code dns.listen} or {@code zookeeper.listen} that gives each node a free port. */
     public static final String OWN_PORT = "own port";
 
     /** In the value of a setting, stands for each node's name. */
@@ -295,6 +295,10 @@ public final class TestCluster implements AutoCloseable {
             node.dnsPort = node.dnsPort == 0 ? freePort() : node.dnsPort;
             flags.put("dns.listen", "127.0.0.1:" + node.dnsPort);
         }
+        if (OWN_PORT.equals(flags.get("zookeeper.listen"))) {
+            node.zooKeeperPort = node.zooKeeperPort == 0 ? freePort() : node.zooKeeperPort;
+            flags.put("zookeeper.listen", "127.0.0.1:" + node.zooKeeperPort);
+        }
         flags.put("node.name", node.name);
         flags.put("node.data", directory.resolve(node.name).toString());
         flags.put("client.listen", node.clientEndpoint());
@@ -332,6 +336,7 @@ public final class TestCluster implements AutoCloseable {
         private final DefaultNamespace namespace = new DefaultNamespace();
         private int raftListenPort;
         private int dnsPort;
+        private int zooKeeperPort;
         private volatile @Nullable StoreServer server;
         private volatile @Nullable String fatal;
         private @Nullable ManagedChannel channel;
@@ -362,6 +367,11 @@ public final class TestCluster implements AutoCloseable {
         /** The DNS port, if {@code dns.listen} is {@link #OWN_PORT}. */
         public int dnsPort() {
             return dnsPort;
+        }
+
+        /** The ZooKeeper port, if {@code zookeeper.listen} is {@link #OWN_PORT}. */
+        public int zooKeeperPort() {
+            return zooKeeperPort;
         }
 
         public String raftEndpoint() {
