@@ -148,6 +148,11 @@ public final class Cluster implements AutoCloseable {
         return nodes.values().stream().map(Node::clientEndpoint).collect(Collectors.joining(","));
     }
 
+    /** The ZooKeeper ports of all nodes, as a ZooKeeper connect string. */
+    public String zookeeperEndpoints() {
+        return nodes.values().stream().map(Node::zookeeperEndpoint).collect(Collectors.joining(","));
+    }
+
     /** The {@code store} command, configured for this cluster. Its output is saved in the given directory. */
     public StoreCommand command(Path where) {
         TlsConfig tls = TlsConfig.of(nodes().get(0));

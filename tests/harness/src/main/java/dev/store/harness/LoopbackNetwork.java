@@ -6,10 +6,10 @@ import java.util.List;
 final class LoopbackNetwork implements Network {
     @Override
     public NodeAddress place(String node) {
-        return new NodeAddress("127.0.0.1", Ports.free(), Ports.free(), List.of());
+        return new NodeAddress("127.0.0.1", Ports.free(), Ports.free(), Ports.free(), List.of());
     }
 
-    /** On loopback, a new address is a new pair of ports. */
+    /** On loopback, a new address is a new set of ports. */
     @Override
     public NodeAddress move(String node) {
         return place(node);

@@ -26,6 +26,7 @@ public final class NamespaceNetwork implements Network {
     /** The Raft port of every node. */
     public static final int RAFT_PORT = 7401;
 
+    private static final int ZOOKEEPER_PORT = 7404;
     private static final int BLOCKED_AFTER_MILLIS = 300;
     private static final String HARNESS_HOST_PART = "254";
     private static final Pattern DROPPED = Pattern.compile("dropped (\\d+)");
@@ -106,7 +107,8 @@ public final class NamespaceNetwork implements Network {
     }
 
     private NodeAddress place(String node, String host) {
-        return new NodeAddress(host, CLIENT_PORT, RAFT_PORT, List.of("ip", "netns", "exec", space(node)));
+        return new NodeAddress(
+                host, CLIENT_PORT, RAFT_PORT, ZOOKEEPER_PORT, List.of("ip", "netns", "exec", space(node)));
     }
 
     private String newHost() {

@@ -63,6 +63,7 @@ public final class Node implements AutoCloseable {
     private void setAddresses() {
         settings.put("client.listen", clientEndpoint());
         settings.put("raft.listen", raftEndpoint());
+        settings.put("zookeeper.listen", zookeeperEndpoint());
         settings.put("client.advertise", memberClientEndpoint());
         settings.put("raft.advertise", memberRaftEndpoint());
     }
@@ -119,10 +120,22 @@ public final class Node implements AutoCloseable {
 
     InetSocketAddress clientAddress() {
         NodeAddress now = address;
+        return unlessHidden(now.host(), now.clientPort());
+    }
+
+    /** The port for ZooKeeper's clients, as host:port. */
+    public String zookeeperEndpoint() {
+        return address.host() + ":" + address.zookeeperPort();
+    }
+
+    InetSocketAddress zookeeperAddress() {
+        NodeAddress now = address;
+        return unlessHidden(now.host(), now.zookeeperPort());
+    }
+
+    private InetSocketAddress unlessHidden(String host, int port) {
         // A connection to an unresolved address fails at once.
-        return hidden
-                ? InetSocketAddress.createUnresolved(now.host(), now.clientPort())
-                : new InetSocketAddress(now.host(), now.clientPort());
+        return hidden ? InetSocketAddress.createUnresolved(host, port) : new InetSocketAddress(host, port);
     }
 
     FaultDevices devices() {
@@ -426,6 +439,10 @@ public final class Node implements AutoCloseable {
         String section = "";
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             String[] path = setting.getKey().split("\\.", 2);
+            if (path[0].equals("zookeeper") && !jars.equals(distribution.lib())) {
+                // An earlier release would refuse to start with a setting that it does not know.
+                continue;
+            }
             if (!path[0].equals(section)) {
                 section = path[0];
                 text.append(section).append(":\n");

@@ -2,9 +2,10 @@ package dev.store.harness;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +16,31 @@ public final class StableEndpoints implements AutoCloseable {
     private final List<FaultProxy> links;
     private final @Nullable TlsConfig tls;
 
-    /** Opens one proxy for each of these nodes. */
+    /** Opens one proxy for the client port of each of these nodes. */
     public StableEndpoints(List<Node> nodes) {
+        this(nodes, Node::clientAddress);
+    }
+
+    private StableEndpoints(List<Node> nodes, Function<Node, InetSocketAddress> port) {
         this.links = nodes.stream()
-                .map(node -> FaultProxy.open("127.0.0.1", node::clientAddress))
+                .map(node -> FaultProxy.open("127.0.0.1", () -> port.apply(node)))
                 .toList();
         this.tls = TlsConfig.of(nodes.get(0));
     }
 
+    /** Opens one proxy for the ZooKeeper port of each of these nodes. */
+    public static StableEndpoints zookeeper(List<Node> nodes) {
+        return new StableEndpoints(nodes, Node::zookeeperAddress);
+    }
+
+    /** The TLS configuration of the nodes, or null if they have TLS turned off. */
+    public @Nullable TlsConfig tls() {
+        return tls;
+    }
+
     /** A client builder with all the endpoints, and with TLS if the nodes use it. */
     public StoreClientBuilder client() {
-        return TlsConfig.apply(tls, StoreClient.builder().endpoints(endpoints()));
+        return TlsConfig.apply(tls, StoreClient.builder().endpoints(String.join(",", endpoints())));
     }
 
     /** Resets the connections to a random endpoint. */
@@ -33,9 +48,9 @@ public final class StableEndpoints implements AutoCloseable {
         links.get(random.nextInt(links.size())).reset();
     }
 
-    /** The endpoints in the format of {@code STORE_ENDPOINTS}. */
-    private String endpoints() {
-        return links.stream().map(FaultProxy::endpoint).collect(Collectors.joining(","));
+    /** The endpoint of each node, as host:port. */
+    public List<String> endpoints() {
+        return links.stream().map(FaultProxy::endpoint).toList();
     }
 
     @Override
