@@ -44,6 +44,11 @@ secrets:
 {{- toYaml $settings -}}
 {{- end -}}
 
+{{/* The port for ZooKeeper clients; empty if there is none. */}}
+{{- define "store.zookeeperPort" -}}
+{{- dig "zookeeper" "listen" "" (.Values.settings | default dict) | toString | regexFind ":[0-9]+$" | trimPrefix ":" -}}
+{{- end -}}
+
 {{/* providers.yaml, with the roles of the chart's own service accounts. */}}
 {{- define "store.providers" -}}
 {{- $account := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "store.name" .) -}}

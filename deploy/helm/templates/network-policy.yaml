@@ -13,7 +13,7 @@ spec:
       from:
         - podSelector:
             matchLabels: {{- $members | nindent 14 }}
-    - ports: [{port: 7400}]
+    - ports: [{port: 7400}{{ with include "store.zookeeperPort" . }}, {port: {{ . }}}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from:
         - podSelector:

@@ -12,6 +12,9 @@ spec:
   ports:
     - {name: client, port: 7400, targetPort: client}
     - {name: raft, port: 7401, targetPort: raft}
+    {{- with include "store.zookeeperPort" . }}
+    - {name: zookeeper, port: {{ . }}}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -30,4 +33,7 @@ spec:
     {{- include "store.selector" (list . "member") | nindent 4 }}
   ports:
     - {name: https, port: 7400, targetPort: client, appProtocol: https}
+    {{- with include "store.zookeeperPort" . }}
+    - {name: zookeeper, port: {{ . }}}
+    {{- end }}
 {{- end }}

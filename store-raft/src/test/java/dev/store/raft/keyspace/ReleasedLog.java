@@ -164,6 +164,11 @@ final class ReleasedLog {
             if (test.level >= FeatureLevel.ACCESS) {
                 command = access.vary(command, test.wallTimeMs);
             }
+            if (command.hasZnode()) {
+                // The adapter gives its commands no operation ids.
+                commands.add(command.build());
+                continue;
+            }
             boolean repeated = sequence > 0 && random.nextInt(10) == 0;
             commands.add(
                     random.nextInt(3) == 0
@@ -174,6 +179,9 @@ final class ReleasedLog {
     }
 
     private Command randomCommand() {
+        if (test.level >= FeatureLevel.ZOOKEEPER && random.nextBoolean()) {
+            return ZnodeOps.random(random, test);
+        }
         return switch (random.nextInt(16)) {
             case 0, 1, 2, 3 -> Command.newBuilder().setPut(randomPut()).build();
             case 4, 5 -> deletion(randomKeys(), random.nextBoolean());

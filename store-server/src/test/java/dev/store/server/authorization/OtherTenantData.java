@@ -64,7 +64,7 @@ final class OtherTenantData {
     static final String THEIRS = "theirs";
     static final String TENANT = "tenant";
 
-    private static final String MARKER = "c4n4ry-marker";
+    static final String MARKER = "c4n4ry-marker";
     private static final String MARKED_NETWORK = "203.0.113.";
     private static final List<String> SPELLINGS = spellings();
     private static final List<String> NAMESPACES = List.of("default", TENANT);

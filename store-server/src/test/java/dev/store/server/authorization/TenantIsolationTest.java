@@ -13,6 +13,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.ZooKeeperClient;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -52,12 +53,14 @@ class TenantIsolationTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.start(directory, 1, Map.of("dns.listen", TestCluster.OWN_PORT));
+        cluster = TestCluster.start(
+                directory, 1, Map.of("dns.listen", TestCluster.OWN_PORT, "zookeeper.listen", TestCluster.OWN_PORT));
         dnsPort = cluster.node(0).dnsPort();
         permissions = TestAccessControl.enforce(cluster.node(0))
                 .role(
                         NARROW,
                         all(AccessKind.ACCESS_KIND_KEYS, "own"),
+                        all(AccessKind.ACCESS_KIND_KEYS, "/own/"),
                         all(AccessKind.ACCESS_KIND_KEYS, ".consul/session/"),
                         all(AccessKind.ACCESS_KIND_SERVICES, "own"),
                         all(AccessKind.ACCESS_KIND_LOCKS, "own"),
@@ -156,6 +159,34 @@ class TenantIsolationTest {
                     .as(form)
                     .isEqualTo(MemberClient.query(dnsPort, form.replace("NAME", "missing"), Type.A)
                             .getRcode());
+        }
+    }
+
+    @Test
+    void aZooKeeperClientReadsAndChangesNothingOfAnotherTenant() throws Exception {
+        permissions.user("anonymous");
+        TestCluster.Node node = cluster.node(0);
+        try (ZooKeeperClient owner = new ZooKeeperClient(node).withToken(TestAccessControl.secret("root"));
+                ZooKeeperClient anonymous = new ZooKeeperClient(node);
+                ZooKeeperClient narrow = new ZooKeeperClient(node).withToken(TestAccessControl.secret(NARROW));
+                ZooKeeperClient reader = new ZooKeeperClient(node).withToken(TestAccessControl.secret("reader"))) {
+            ZooKeeperProbes.createData(owner, OtherTenantData.MARKER);
+            ZooKeeperProbes control = new ZooKeeperProbes(reader);
+            List<ZooKeeperProbes> outsiders = List.of(new ZooKeeperProbes(anonymous), new ZooKeeperProbes(narrow));
+            // These requests store the sessions.
+            control.drain();
+            outsiders.forEach(ZooKeeperProbes::drain);
+            Map<String, String> before = otherTenant.state();
+
+            control.callEverything();
+            outsiders.forEach(ZooKeeperProbes::callEverything);
+
+            assertThat(otherTenant.state()).isEqualTo(before);
+            assertThat(control.drain()).as("responses").anyMatch(text -> text.contains(OtherTenantData.MARKER));
+            ZooKeeperProbes.update(owner, OtherTenantData.MARKER);
+            assertThat(control.drain()).as("events").anyMatch(text -> text.contains(OtherTenantData.MARKER));
+            outsiders.forEach(
+                    probes -> assertThat(probes.drain()).noneMatch(text -> text.contains(OtherTenantData.MARKER)));
         }
     }
 

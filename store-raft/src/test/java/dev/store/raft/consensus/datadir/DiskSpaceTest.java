@@ -12,8 +12,11 @@ import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.consensus.Cluster;
+import dev.store.raft.keyspace.ZnodeOps;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
+import dev.store.raft.v1.ZnodeMode;
+import dev.store.raft.v1.ZnodeOp;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +45,7 @@ class DiskSpaceTest {
     void rejectsPutsBeforeTheDiskIsFull() {
         poll(DiskSpace.SHORT_BYTES - 1);
 
-        for (Command command : new Command[] {PUT, txn(put()), record(5_000)}) {
+        for (Command command : new Command[] {PUT, txn(put()), record(5_000), znode(ZnodeMode.ZNODE_MODE_PERSISTENT)}) {
             assertThatThrownBy(() -> space.requireSpace(command))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE))
@@ -63,8 +66,15 @@ class DiskSpaceTest {
                     space.requireSpace(delete);
                     space.requireSpace(txn(deletion));
                     space.requireSpace(record(100));
+                    space.requireSpace(znode(ZnodeMode.ZNODE_MODE_EPHEMERAL));
+                    space.requireSpace(
+                            ZnodeOps.writes(1, 1, ZnodeOps.txn(ZnodeOps.op(ZnodeOp.Type.TYPE_DELETE, "/a"))));
                 })
                 .doesNotThrowAnyException();
+    }
+
+    private static Command znode(ZnodeMode mode) {
+        return ZnodeOps.writes(1, 1, ZnodeOps.txn(ZnodeOps.creation("/a", mode)));
     }
 
     @Test

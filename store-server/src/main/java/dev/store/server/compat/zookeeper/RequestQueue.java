@@ -104,6 +104,9 @@ final class RequestQueue {
             connection.store(session, () -> waiting = false);
         } else if (!authorized && !client.passes(request::check)) {
             await(client.authorize(request.op().method(), request::check), done -> authorized = true, this::denied);
+        } else if (request.body() instanceof Request.Write write && write.ops().isEmpty()) {
+            // An empty multi needs no permission, so it must not reach the log.
+            respond(ZnodeError.OK, new JuteWriter().writeMultiEnd().toByteString());
         } else if (request.body() instanceof Request.Write) {
             write(session);
         } else if (request.body() instanceof Request.Auth auth) {

@@ -70,6 +70,13 @@ class ChartValuesIT {
     }
 
     @Test
+    void theZooKeeperPortIsInBothServicesAndTheNetworkPolicy() {
+        assertThat(render("settings.zookeeper.listen=0.0.0.0:2181,networkPolicy.enabled=true"))
+                .containsSubsequence("{name: zookeeper, port: 2181}", "{name: zookeeper, port: 2181}")
+                .contains("[{port: 7400}, {port: 2181}]");
+    }
+
+    @Test
     void usualValuesReachTheirPods() {
         assertThat(
                         render(

@@ -10,7 +10,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -33,7 +32,8 @@ class ReleaseRecorder {
     void recordsTheDataAndOutputOfThisBuild() throws Exception {
         Release release = new Release(Release.shared(System.getProperty("release")));
         Files.createDirectories(release.directory());
-        Map<String, String> settings = new HashMap<>(ProductionRecords.SETTINGS);
+        ZooKeeperRecords znodes = new ZooKeeperRecords(release);
+        Map<String, String> settings = znodes.settings(ProductionRecords.SETTINGS);
         settings.putAll(Map.of("snapshot.log-bytes", "1MiB", "history.keep-time", "1d"));
         try (Cluster cluster = Cluster.start(1, settings)) {
             Node node = cluster.leader();
@@ -43,6 +43,7 @@ class ReleaseRecorder {
             new AdapterRecords(release, node).record();
             OwnedLeases.record(release, Release.inProcess(directory, node), node);
             ProductionRecords.record(release, Release.inProcess(directory, node));
+            znodes.record();
             record(release, store, "reads.txt");
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());

@@ -41,7 +41,8 @@ class ReleasedIT {
     @ParameterizedTest
     @MethodSource(ALL)
     void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
-        try (Cluster cluster = Cluster.create(1, ProductionRecords.SETTINGS)) {
+        ZooKeeperRecords znodes = new ZooKeeperRecords(release);
+        try (Cluster cluster = Cluster.create(1, znodes.settings(ProductionRecords.SETTINGS))) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
             node.start();
@@ -51,6 +52,7 @@ class ReleasedIT {
             requireResponses(release, node, "reads.txt", JsonCompatibility::missingContent);
             requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
+            znodes.check(false);
             store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
             assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
             if (Files.exists(release.contexts())) {
@@ -83,7 +85,8 @@ class ReleasedIT {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node node = restored.newJoiner("r1");
             node.set("cluster.join", "false");
-            ProductionRecords.SETTINGS.forEach(node::set);
+            ZooKeeperRecords znodes = new ZooKeeperRecords(release);
+            znodes.settings(ProductionRecords.SETTINGS).forEach(node::set);
             InProcessCommand store = Release.inProcess(directory, node);
             StoreCommand.Result made = Release.command(directory, node)
                     .run(
@@ -105,6 +108,7 @@ class ReleasedIT {
                             .isEmpty();
                 }
             }
+            znodes.check(true);
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
             }
