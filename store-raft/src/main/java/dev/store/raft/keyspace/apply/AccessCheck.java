@@ -144,8 +144,15 @@ final class AccessCheck {
         command.getRevokesList().forEach(checker::release);
     }
 
-    /** The grants of the caller's roles, whatever the mode. */
-    PermissionSet permissions(AccessTable table, Command command) {
+    /** The grants of the caller's roles, whatever the mode. A caller whose token is no longer valid counts as anonymous. */
+    PermissionSet grants(AccessTable table, Command command) {
+        long credential = command.getCredential();
+        return credential == 0 || table.credentials().isValid(credential, command.getPrincipal(), nowMs)
+                ? permissions(table, command)
+                : table.permissions("", List.of());
+    }
+
+    private PermissionSet permissions(AccessTable table, Command command) {
         return table.permissions(command.getPrincipal(), hasOwners() ? command.getRolesList() : List.of());
     }
 

@@ -265,7 +265,7 @@ final class BatchApplier {
         if (stamp.featureLevel < FeatureLevel.ZOOKEEPER) {
             throw unknownKind();
         }
-        return new ZnodeCommands(this, records, command).apply(accessCheck.permissions(access.table(), command));
+        return new ZnodeCommands(this, records, command).apply(accessCheck.grants(access.table(), command));
     }
 
     private static StoreException unknownKind() {

@@ -33,10 +33,13 @@ public final class ZnodePaths {
 
     /** Whether a path can be looked up. A node can exist only if its path is also {@linkplain #isValid valid}. */
     public static boolean isStorable(String path) {
-        return path.indexOf('/') >= 0
-                && path.indexOf('\0') < 0
-                && (path.length() <= Limits.ZNODE_PATH_BYTES / 3
-                        || path.getBytes(StandardCharsets.UTF_8).length <= Limits.ZNODE_PATH_BYTES);
+        return path.indexOf('/') >= 0 && path.indexOf('\0') < 0 && fits(path);
+    }
+
+    /** Whether a path is within the limit for its size. */
+    public static boolean fits(String path) {
+        return path.length() <= Limits.ZNODE_PATH_BYTES / 3
+                || path.getBytes(StandardCharsets.UTF_8).length <= Limits.ZNODE_PATH_BYTES;
     }
 
     /** Whether a path is absolute and canonical, and has only the characters that ZooKeeper allows. */

@@ -230,18 +230,20 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         return client.maySee(event.path()) && client.isAllowed(event.path(), event.acl(), ZnodeAcls.READ);
     }
 
+    /** The client is alive, although its pings may be unread behind a full queue. */
     @Override
     public void drained() {
+        touch();
+        renewed();
+    }
+
+    @Override
+    public void renewed() {
         try {
             requests.serve();
         } catch (RuntimeException e) {
             fail(e);
         }
-    }
-
-    @Override
-    public void renewed() {
-        drained();
     }
 
     @Override

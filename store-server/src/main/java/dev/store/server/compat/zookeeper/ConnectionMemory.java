@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the memory of partial frames, queued requests and unsent events over all connections. When it is used up, the
+ * Bounds the memory of partial frames, queued requests and unsent output over all connections. When it is used up, the
  * connection that holds most is closed, so that a client which does not read cannot harm the others. Thread-safe.
  */
 final class ConnectionMemory {

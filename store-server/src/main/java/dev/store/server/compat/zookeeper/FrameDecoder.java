@@ -30,7 +30,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         if (!ended && in.readableBytes() >= Integer.BYTES) {
             int length = in.getInt(in.readerIndex());
             int max = first ? HANDSHAKE_BYTES : Limits.ZOOKEEPER_REQUEST_BYTES;
-            if (first && Character.isLowerCase(length >>> 24)) {
+            if (first && length >> 24 >= 'a' && length >> 24 <= 'z') {
                 ended = true;
                 out.add(in.toString(in.readerIndex(), Integer.BYTES, StandardCharsets.US_ASCII));
             } else if (length < 0 || length > max) {

@@ -1,5 +1,8 @@
 package dev.store.server.compat.zookeeper;
 
+import java.util.ArrayDeque;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -21,22 +24,34 @@ final class Outbox {
     private static final int BACKLOG_BYTES = 2 * CHUNK_BYTES;
 
     private static final int QUEUE_ENTRY_BYTES = 32;
+    private static final long STALL_MS = 1_000;
 
     private final Channel channel;
     private final ConnectionMemory.Account memory;
     private final Owner owner;
 
-    /** Each element is a {@link WatchEvent}, or the {@link ByteString} of a response. */
-    private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+    /** Each element is a {@link WatchEvent}, or a {@link Response}. */
+    private final Queue<Object> queue = new ArrayDeque<>(2);
+
+    /** The events that have no place in the queue yet. Each response first moves them there, up to {@link #heldAfter}. */
+    private final Queue<WatchEvent> events = new ConcurrentLinkedQueue<>();
+
+    private long heldAfter = Long.MAX_VALUE;
 
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
 
     /** The rest of the frame that is being sent. */
     private ByteString current = ByteString.EMPTY;
 
+    /** The memory that is counted for the current frame. */
+    private long currentCost;
+
     private long responseBytes;
     private boolean writing;
     private boolean closeWhenEmpty;
+
+    /** @param cost the memory that is counted for it */
+    private record Response(ByteString frame, int cost) {}
 
     /** The connection. */
     interface Owner {
@@ -45,7 +60,7 @@ final class Outbox {
 
         boolean mayReceive(WatchEvent event);
 
-        /** Called when the outbox has made progress by itself. */
+        /** Called when the client has read from a full socket. */
         void drained();
     }
 
@@ -60,7 +75,7 @@ final class Outbox {
         if (memory.isClosed()) {
             return;
         }
-        queue.add(event);
+        events.add(event);
         memory.add(cost(event));
         if (flushScheduled.compareAndSet(false, true)) {
             channel.eventLoop().execute(() -> {
@@ -72,8 +87,35 @@ final class Outbox {
 
     /** Adds a response, which the next {@link #flush} sends. */
     void add(ByteString response) {
+        add(response, false);
+    }
+
+    /**
+     * Like the other overload.
+     *
+     * @param shared whether the response shares the memory of the tree, so that it counts only if the client stalls
+     */
+    void add(ByteString response, boolean shared) {
+        int cost = shared ? 0 : response.size();
         responseBytes += response.size();
-        queue.add(response);
+        placeEvents();
+        queue.add(new Response(response, cost));
+        memory.add(cost);
+    }
+
+    /** Holds back the events after a revision, so that the response to a write precedes the events of the next one. */
+    void holdEventsAfter(long zxid) {
+        heldAfter = zxid;
+    }
+
+    void releaseEvents() {
+        heldAfter = Long.MAX_VALUE;
+    }
+
+    private void placeEvents() {
+        for (WatchEvent next = events.peek(); next != null && next.zxid() <= heldAfter; next = events.peek()) {
+            queue.add(events.remove());
+        }
     }
 
     boolean hasRoom() {
@@ -88,6 +130,7 @@ final class Outbox {
 
     /** Writes until the socket is full. */
     void flush() {
+        placeEvents();
         while (!writing && channel.isActive() && (closeWhenEmpty || owner.maySend())) {
             if (current.isEmpty() && !next()) {
                 if (closeWhenEmpty) {
@@ -97,13 +140,28 @@ final class Outbox {
             }
             ChannelFuture written = channel.writeAndFlush(chunk());
             if (!written.isDone()) {
-                writing = true;
-                written.addListener(done -> {
-                    writing = false;
-                    owner.drained();
-                });
+                awaitSocket(written);
             }
         }
+    }
+
+    private void awaitSocket(ChannelFuture written) {
+        writing = true;
+        // The node may have changed by then, and this response is all that keeps its old data in memory.
+        Future<?> stalled = channel.eventLoop()
+                .schedule(() -> count(Math.max(currentCost, current.size() + responseBytes)), STALL_MS, TimeUnit.MILLISECONDS);
+        written.addListener(done -> {
+            stalled.cancel(false);
+            writing = false;
+            if (done.isSuccess()) {
+                owner.drained();
+            }
+        });
+    }
+
+    private void count(long cost) {
+        memory.add(cost - currentCost);
+        currentCost = cost;
     }
 
     private ByteBuf chunk() {
@@ -119,6 +177,7 @@ final class Outbox {
 
     /** Moves to the next frame; false if there is none. */
     private boolean next() {
+        count(0);
         for (Object frame = queue.poll(); frame != null; frame = queue.poll()) {
             if (frame instanceof WatchEvent event) {
                 memory.add(-cost(event));
@@ -126,8 +185,9 @@ final class Outbox {
                     current = event.frame();
                     return true;
                 }
-            } else {
-                current = (ByteString) frame;
+            } else if (frame instanceof Response response) {
+                current = response.frame;
+                currentCost = response.cost;
                 responseBytes -= current.size();
                 return true;
             }

@@ -1,5 +1,6 @@
 package dev.store.server.compat.zookeeper;
 
+import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -26,18 +27,13 @@ final class RequestQueue {
     /** The socket is not read while the queue holds this much. */
     private static final int QUEUE_BYTES = 256 << 10;
 
-    private static final int BATCH_REQUESTS = 256;
-    private static final int BATCH_BYTES = 256 << 10;
+    /** After this time, the other connections of the event loop get their turn. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private static final long RETRY_MS = 50;
 
-    /** The failures of a command that changed nothing, and that concern its requests and not the connection. */
-    private static final Set<ErrorCode> EXPECTED_REFUSALS = EnumSet.of(
-            ErrorCode.OVERLOADED,
-            ErrorCode.QUOTA_RATE,
-            ErrorCode.QUOTA_EXCEEDED,
-            ErrorCode.NO_SPACE,
-            ErrorCode.TOO_LARGE,
-            ErrorCode.PERMISSION_DENIED);
+    /** The operations whose responses consist mostly of the tree's own memory. */
+    private static final Set<OpCode> SHARED_RESPONSES = EnumSet.of(OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2);
 
     private final Shared shared;
     private final Connection connection;
@@ -80,9 +76,13 @@ final class RequestQueue {
 
     /** Serves requests until one has to wait, or the client has to read first. */
     void serve() {
+        long startNanos = System.nanoTime();
         do {
             while (canServe()) {
                 serve(queue.element());
+                if (canServe() && System.nanoTime() - startNanos > TURN_NANOS) {
+                    await(connection.delay(0), done -> {}, this::retry);
+                }
             }
             outbox.flush();
         } while (canServe());
@@ -176,61 +176,33 @@ final class RequestQueue {
     }
 
     private void write(Session session) {
-        ZnodeWrites.Builder writes = ZnodeWrites.newBuilder().addAllIdentities(client.identities());
-        long bytes = 0;
-        for (Request request : queue) {
-            if (!(request.body() instanceof Request.Write write)) {
-                break;
-            }
-            ZnodeTxn txn = AclRequests.resolve(write.txn(), client.identities());
-            bytes += txn.getSerializedSize();
-            int count = writes.getTxnsCount();
-            if (count > 0
-                    && (unbatched > 0
-                            || count == BATCH_REQUESTS
-                            || bytes > BATCH_BYTES
-                            || !client.passes(request::check))) {
-                break;
-            }
-            writes.addTxns(txn);
+        WriteBatch batch = new WriteBatch(queue, client, unbatched > 0);
+        if (batch.size() > 1) {
+            outbox.holdEventsAfter(shared.tree().zxid());
         }
-        int count = writes.getTxnsCount();
         await(
-                shared.store().commit(client.caller(), session.command().setWrites(writes)),
-                result -> result.getTxnsList().forEach(this::written),
-                failure -> writeFailed(failure, count));
+                batch.commit(session, shared.store(), shared.context().authorizer()),
+                result -> {
+                    result.getTxnsList().forEach(this::written);
+                    outbox.releaseEvents();
+                },
+                failure -> {
+                    outbox.releaseEvents();
+                    switch (batch.recovery(failure)) {
+                        case RETRY -> retry(failure);
+                        case SPLIT -> unbatched = batch.size();
+                        case DENY -> denied(failure);
+                        case REFUSE -> refuse(ZnodeError.QUOTA_EXCEEDED, "refused a write", failure.getMessage());
+                        case DISCONNECT -> throw failure;
+                    }
+                });
     }
 
     private void written(ZnodeTxnResult result) {
         Request request = queue.element();
-        audit(
-                result.getRevision(),
-                result.getError() == 0 ? null : ZnodeError.of(result.getError()).name(),
-                true);
-        respond(WriteResponses.error(request, result), WriteResponses.body(request, result));
-    }
-
-    private void writeFailed(StoreException failure, int count) {
-        ErrorCode code = failure.code();
-        boolean memoryIsFull = failure.details().containsKey(RecordFeed.FULL_VIEW);
-        if (code == ErrorCode.OVERLOADED && !memoryIsFull) {
-            retry(failure);
-        } else if (!EXPECTED_REFUSALS.contains(code)) {
-            queue.stream().limit(count).forEach(request -> audit(request, 0, failure.getMessage(), false));
-            throw failure;
-        } else if (count > 1) {
-            unbatched = count;
-        } else if (code == ErrorCode.QUOTA_RATE) {
-            retry(failure);
-        } else if (code == ErrorCode.PERMISSION_DENIED) {
-            shared.context()
-                    .authorizer()
-                    .reportDenial(client.caller(), queue.element().op().method(), failure, true);
-            denied(failure);
-        } else {
-            audit(0, failure.getMessage(), true);
-            refuse(ZnodeError.QUOTA_EXCEEDED, "refused a write", failure.getMessage());
-        }
+        long zxid = Math.min(result.getRevision(), shared.tree().zxid());
+        outbox.holdEventsAfter(zxid);
+        respond(zxid, WriteResponses.error(request, result), WriteResponses.body(request, result));
     }
 
     /** Serves the first request again after a pause, if it was refused only because of the load. */
@@ -272,32 +244,27 @@ final class RequestQueue {
                 });
     }
 
-    private void audit(long revision, @Nullable String failure, boolean definite) {
-        audit(queue.element(), revision, failure, definite);
-    }
-
-    private void audit(Request request, long revision, @Nullable String failure, boolean definite) {
-        ZnodeTxn txn = ((Request.Write) request.body()).txn();
-        shared.context()
-                .authorizer()
-                .recordWrite(client.caller(), request.op().method(), txn, revision, failure, definite);
-    }
-
     private void refuse(ZnodeError error, String what, @Nullable String reason) {
         shared.refusals().log(what, client.caller(), reason);
         respond(error, ByteString.EMPTY);
     }
 
-    /** Completes the first request. */
     private void respond(ZnodeError error, ByteString body) {
+        // Until setWatches is served, a client must keep the zxid of its previous connection.
+        boolean hasZxid = connection.attachment().session().isStored() && queue.element().op() != OpCode.AUTH;
+        respond(hasZxid ? shared.tree().zxid() : 0, error, body);
+    }
+
+    /** Completes the first request. */
+    private void respond(long zxid, ZnodeError error, ByteString body) {
         Request request = queue.remove();
         queuedBytes -= request.memoryBytes();
         memory.add(-request.memoryBytes());
         authorized = false;
         unbatched = Math.max(0, unbatched - 1);
-        // Until setWatches is served, a client must keep the zxid of its previous connection.
-        boolean hasZxid = connection.attachment().session().isStored() && request.op() != OpCode.AUTH;
-        outbox.add(JuteWriter.response(request.xid(), hasZxid ? shared.tree().zxid() : 0, error, body));
+        outbox.add(
+                JuteWriter.response(request.xid(), zxid, error, body),
+                SHARED_RESPONSES.contains(request.op()));
         shared.metrics().count(request.op(), error);
     }
 }

@@ -1,5 +1,7 @@
 package dev.store.server.compat.zookeeper;
 
+import java.util.HashMap;
+import java.util.Map;
 import static dev.store.raft.keyspace.znode.ZnodeException.require;
 
 import com.google.protobuf.ByteString;
@@ -30,7 +32,12 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Attachment connect
         if (request instanceof Request.Read read) {
             read(read, out);
         } else if (request instanceof Request.MultiRead multi) {
-            multi.reads().forEach(read -> readInMulti(read, out));
+            // Repeated reads share their result, because checking a long ACL again and again would hold the monitor.
+            Map<Request.Read, ByteString> results = new HashMap<>();
+            for (Request.Read read : multi.reads()) {
+                out.writeRaw(results.computeIfAbsent(read, this::readInMulti));
+                require(out.size() <= MULTI_READ_BYTES, ZnodeError.BAD_ARGUMENTS);
+            }
             out.writeMultiEnd();
         } else if (request instanceof Request.SetWatches previous) {
             setWatches(previous);
@@ -40,6 +47,7 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Attachment connect
 
     private void read(Request.Read read, JuteWriter out) {
         String path = read.path().isEmpty() ? ZnodePaths.ROOT : read.path();
+        require(ZnodePaths.fits(path), ZnodeError.BAD_ARGUMENTS);
         boolean watch = read.option() != 0;
         switch (read.op()) {
             case EXISTS -> {
@@ -82,15 +90,14 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Attachment connect
         }
     }
 
-    private void readInMulti(Request.Read read, JuteWriter out) {
+    private ByteString readInMulti(Request.Read read) {
         try {
-            JuteWriter one = new JuteWriter();
-            read(read, one);
-            out.writeMultiResult(read.op()).writeRaw(one.toByteString());
+            JuteWriter out = new JuteWriter().writeMultiResult(read.op());
+            read(read, out);
+            return out.toByteString();
         } catch (ZnodeException e) {
-            out.writeMultiError(e.error().code());
+            return new JuteWriter().writeMultiError(e.error().code()).toByteString();
         }
-        require(out.size() <= MULTI_READ_BYTES, ZnodeError.BAD_ARGUMENTS);
     }
 
     /** The argument is the number of ZooKeeper's WatcherType. */
@@ -152,21 +159,15 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Attachment connect
 
     private void resume(String path, int kind, boolean changed, WatchEvent.Type type) {
         if (changed) {
-            Znode node = nodes.find(path);
-            connection
-                    .watcher()
-                    .send(WatchEvent.of(
-                            type,
-                            path,
-                            NO_ZXID,
-                            node == null ? List.of() : node.value().getAclList()));
+            // As in ZooKeeper, the node's ACL does not withhold this event.
+            connection.watcher().send(WatchEvent.of(type, path, NO_ZXID, List.of()));
         } else {
             watchIf(true, path, kind);
         }
     }
 
     private void watchIf(boolean wanted, String path, int kind) {
-        if (wanted) {
+        if (wanted && ZnodePaths.fits(path)) {
             watches.add(connection.watcher(), path, kind);
         }
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param acl the stored ACL of the node, which a receiver must be allowed to read
  * @param frame the serialized event
  */
-record WatchEvent(String path, List<ZnodeAcl> acl, ByteString frame) {
+record WatchEvent(String path, long zxid, List<ZnodeAcl> acl, ByteString frame) {
     private static final int XID = -1;
     private static final int SYNC_CONNECTED = 3;
 
@@ -34,6 +34,6 @@ record WatchEvent(String path, List<ZnodeAcl> acl, ByteString frame) {
     static WatchEvent of(Type type, String path, long zxid, List<ZnodeAcl> acl) {
         JuteWriter body =
                 new JuteWriter().writeInt(type.code).writeInt(SYNC_CONNECTED).writeString(path);
-        return new WatchEvent(path, acl, JuteWriter.response(XID, zxid, ZnodeError.OK, body.toByteString()));
+        return new WatchEvent(path, zxid, acl, JuteWriter.response(XID, zxid, ZnodeError.OK, body.toByteString()));
     }
 }

@@ -33,6 +33,11 @@ final class Znodes {
 
     private static final class Entry {
         Znode node;
+        int descendants;
+
+        /** Null for the root, and once the node is deleted. */
+        @Nullable
+        Entry parent;
 
         /** The names of the children; null if there are none. */
         @Nullable
@@ -84,16 +89,8 @@ final class Znodes {
     }
 
     int countDescendants(String path) {
-        int count = 0;
-        Deque<String> parents = new ArrayDeque<>(List.of(path));
-        while (!parents.isEmpty()) {
-            String parent = parents.pop();
-            for (String child : children(parent)) {
-                parents.push(ZnodePaths.below(parent) + child);
-                count++;
-            }
-        }
-        return count;
+        Entry entry = byPath.get(path);
+        return entry == null ? 0 : entry.descendants;
     }
 
     Set<String> ephemerals(long sessionId) {
@@ -115,8 +112,8 @@ final class Znodes {
         }
         if (stored != null) {
             put(path, Znode.of(stored, before));
-        } else if (byPath.remove(path) != null) {
-            link(path, false);
+        } else if (before != null) {
+            link(path, Objects.requireNonNull(byPath.remove(path)), false);
         }
     }
 
@@ -130,8 +127,9 @@ final class Znodes {
     private void put(String path, Znode node) {
         Entry entry = byPath.get(path);
         if (entry == null) {
-            byPath.put(path, new Entry(node));
-            link(path, true);
+            entry = new Entry(node);
+            byPath.put(path, entry);
+            link(path, entry, true);
         } else {
             entry.node = node;
         }
@@ -150,8 +148,13 @@ final class Znodes {
         ephemerals.computeIfPresent(node.owner(), (id, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
     }
 
-    private void link(String path, boolean present) {
+    /** Adds a node to its parent, or removes it. A parent that the same revision deletes is already gone. */
+    private void link(String path, Entry child, boolean present) {
         Entry parent = path.equals(ZnodePaths.ROOT) ? null : byPath.get(ZnodePaths.parent(path));
+        child.parent = present ? parent : null;
+        for (Entry ancestor = parent; ancestor != null; ancestor = ancestor.parent) {
+            ancestor.descendants += present ? 1 : -1 - child.descendants;
+        }
         if (parent == null) {
             return;
         }

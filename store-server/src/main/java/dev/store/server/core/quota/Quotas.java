@@ -121,9 +121,7 @@ public final class Quotas implements AppliedListener {
         if (writes == 0) {
             return null;
         }
-        for (long i = 0; i < writes; i++) {
-            tenant.requireWithinRate();
-        }
+        tenant.requireWithinRate(writes);
         if (growth.leases() > 0 && tenant.quota().getLeases() > 0) {
             tenant.requireRoomForLeases(leases(tenant.namespace()), growth.leases());
         }

@@ -103,10 +103,10 @@ final class Tenant {
         size = known;
     }
 
-    /** Counts a write, and fails if the write rate exceeds the quota. */
-    void requireWithinRate() {
+    /** Counts writes, and fails if the write rate exceeds the quota. */
+    void requireWithinRate(long writes) {
         long most = quota.getChangesPerSecond();
-        long retryAfterMs = rate.tryAcquire(most, nanoClock.getAsLong());
+        long retryAfterMs = rate.tryAcquire(writes, most, nanoClock.getAsLong());
         if (retryAfterMs > 0) {
             throw new StoreException(
                     ErrorCode.QUOTA_RATE,

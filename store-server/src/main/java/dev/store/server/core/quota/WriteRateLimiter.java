@@ -13,17 +13,17 @@ final class WriteRateLimiter {
     }
 
     /**
-     * Acquires a permit for one write.
+     * Acquires the permits for some writes, all or none.
      *
      * @param limit the limit per second; 0 for unlimited
      * @return 0 on success; otherwise the milliseconds until the next window
      */
-    synchronized long tryAcquire(long limit, long nowNanos) {
+    synchronized long tryAcquire(long writes, long limit, long nowNanos) {
         advanceWindow(nowNanos);
-        if (limit > 0 && taken >= limit) {
+        if (limit > 0 && taken + writes > limit) {
             return Math.max(1, (secondBegan + SECOND - nowNanos) / 1_000_000);
         }
-        taken++;
+        taken += writes;
         return 0;
     }
 

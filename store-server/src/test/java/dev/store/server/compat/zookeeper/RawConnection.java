@@ -1,5 +1,9 @@
 package dev.store.server.compat.zookeeper;
 
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.raft.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.TestCluster;
@@ -39,7 +43,16 @@ final class RawConnection implements AutoCloseable {
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }
 
+    /** Connects once the node accepts sessions, because this client does not retry. */
     static RawConnection to(TestCluster.Node node) throws IOException {
+        Replica replica = node.server().replica();
+        TestCluster.await("the feature level", () -> {
+            // A level takes effect with a log entry.
+            if (replica.featureLevel() < FeatureLevel.ZOOKEEPER) {
+                replica.propose(RecordCommand.by(Caller.job("test")).build()).join();
+            }
+            return replica.featureLevel() >= FeatureLevel.ZOOKEEPER && replica.info().leader() != null;
+        });
         return new RawConnection(new Socket(InetAddress.getLoopbackAddress(), node.zooKeeperPort()));
     }
 

@@ -252,11 +252,27 @@ class ZooKeeperAccessTest {
                     CreateMode.PERSISTENT);
         }
 
-        TestCluster.await("the line", () -> contentOf(audit.toFile()).contains("/teams/shop/audited"));
+        awaitAuditOf("/teams/shop/audited");
         assertThat(contentOf(audit.toFile()))
                 .containsPattern("token:shop.*zookeeper.delete.*/teams/forbidden")
                 .containsPattern("token:shop.*zookeeper.create.*/teams/shop/audited")
                 .doesNotContain("confidential", TestAccessControl.secret("shop"));
+    }
+
+    @Test
+    void aWriteIsAuditedEvenIfItsClientHasLeft() throws Exception {
+        try (RawConnection raw = RawConnection.to(node)) {
+            raw.open(LONG_MS);
+            authenticate(raw, "shop");
+            raw.call(ZooDefs.OpCode.ping);
+            raw.send(ZooDefs.OpCode.create, RawConnection.create("/teams/shop/fled", CreateMode.PERSISTENT));
+        }
+
+        awaitAuditOf("/teams/shop/fled");
+    }
+
+    private static void awaitAuditOf(String path) {
+        TestCluster.await("the line", () -> audit.toFile().exists() && contentOf(audit.toFile()).contains(path));
     }
 
     @Test

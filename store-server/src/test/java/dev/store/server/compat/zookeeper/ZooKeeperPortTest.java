@@ -1,5 +1,11 @@
 package dev.store.server.compat.zookeeper;
 
+import dev.store.api.Limits;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.SetDataRequest;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.KeeperException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.TestCluster;
@@ -130,6 +136,46 @@ class ZooKeeperPortTest {
             }
             assertThat(events).isEqualTo(20);
         }
+    }
+
+    @Test
+    void theResponseToAPipelinedWriteComesBetweenItsEventAndTheNext() throws Exception {
+        client.create("/between", "");
+        try (RawConnection raw = RawConnection.to(node)) {
+            raw.open(LONG_MS);
+            raw.call(ZooDefs.OpCode.addWatch, new AddWatchRequest("/between", AddWatchMode.PERSISTENT.getMode()));
+            for (int i = 0; i < 50; i++) {
+                raw.send(ZooDefs.OpCode.setData, new SetDataRequest("/between", new byte[0], i));
+            }
+            for (int i = 0; i < 50; i++) {
+                ReplyHeader event = raw.receive();
+                assertThat(event.getXid()).isEqualTo(-1);
+                assertThat(raw.receive()).isEqualTo(new ReplyHeader(i + 2, event.getZxid(), 0));
+            }
+        }
+    }
+
+    @Test
+    void aPathOverTheLimitSetsNoWatch() {
+        assertThatThrownBy(() -> client.exists("/" + "x".repeat(Limits.ZNODE_PATH_BYTES), true))
+                .isInstanceOf(KeeperException.BadArgumentsException.class);
+    }
+
+    @Test
+    void theCountOfDescendantsFollowsAMultiThatReplacesASubtree() throws Exception {
+        for (String path : List.of("/count", "/count/a", "/count/a/b", "/count/a/b/c", "/count/d", "/count/d/e")) {
+            client.create(path, "");
+        }
+
+        client.multi(List.of(
+                Op.delete("/count/a/b/c", 0),
+                Op.delete("/count/a/b", 0),
+                Op.delete("/count/a", 0),
+                Op.delete("/count/d/e", 0),
+                Op.delete("/count/d", 0),
+                Op.create("/count/d", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
+
+        assertThat(client.getAllChildrenNumber("/count")).isEqualTo(1);
     }
 
     @Test

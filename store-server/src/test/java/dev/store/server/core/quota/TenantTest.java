@@ -35,12 +35,13 @@ class TenantTest {
     void writesAreCountedPerSecond() {
         WriteRateLimiter rate = new WriteRateLimiter(0);
 
-        assertThat(rate.tryAcquire(2, 0)).isZero();
-        assertThat(rate.tryAcquire(2, 1)).isZero();
-        assertThat(rate.tryAcquire(2, 400_000_000)).isEqualTo(600);
-        assertThat(rate.tryAcquire(2, 1_000_000_000)).isZero();
+        assertThat(rate.tryAcquire(3, 2, 0)).as("a refused batch takes no permits").isPositive();
+        assertThat(rate.tryAcquire(1, 2, 0)).isZero();
+        assertThat(rate.tryAcquire(1, 2, 1)).isZero();
+        assertThat(rate.tryAcquire(1, 2, 400_000_000)).isEqualTo(600);
+        assertThat(rate.tryAcquire(1, 2, 1_000_000_000)).isZero();
         assertThat(rate.lastSecond(1_000_000_000)).isEqualTo(2);
-        assertThat(rate.tryAcquire(0, 1_000_000_000)).isZero();
+        assertThat(rate.tryAcquire(1, 0, 1_000_000_000)).isZero();
         assertThat(rate.lastSecond(9_000_000_000L)).isZero();
     }
 
