@@ -165,7 +165,7 @@ record ClusterLayout(
                 yaml.append(LocalSecurity.proxySetting(proxyCertificates));
             }
         }
-        yaml.append("zookeeper:\n  listen: auto\n");
+        yaml.append("zookeeper:\n  listen: auto\n  service-paths: [/services, /dubbo]\n");
         yaml.append("secrets:\n  key-file: ../")
                 .append(masterKey().getFileName())
                 .append('\n');

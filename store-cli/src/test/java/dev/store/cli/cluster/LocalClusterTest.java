@@ -100,6 +100,7 @@ class LocalClusterTest {
                   listen: 127.0.0.1:17411
                 zookeeper:
                   listen: auto
+                  service-paths: [/services, /dubbo]
                 secrets:
                   key-file: ../master.key
                 cluster:

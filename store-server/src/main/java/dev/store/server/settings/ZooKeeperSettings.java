@@ -1,8 +1,10 @@
 package dev.store.server.settings;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.text.ListText;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param minSessionTimeout the lower bound for the timeout that a client asks for
  * @param maxSessionTimeout the upper bound
  * @param containerCheckInterval how often the leader deletes empty containers and expired TTL nodes
+ * @param servicePaths the paths under which registered instances also appear as services
  */
 public record ZooKeeperSettings(
         Optional<Endpoint> listen,
@@ -30,7 +33,8 @@ public record ZooKeeperSettings(
         String namespace,
         Duration minSessionTimeout,
         Duration maxSessionTimeout,
-        Duration containerCheckInterval) {
+        Duration containerCheckInterval,
+        List<String> servicePaths) {
     private static final int AFTER_CLIENTS = 4;
     private static final String AUTO = "auto";
 
@@ -76,6 +80,13 @@ public record ZooKeeperSettings(
             "1m",
             "How often the leader deletes empty container nodes and expired TTL nodes.");
 
+    private static final Setting<List<String>> SERVICE_PATHS = SECTION.setting(
+            "service-paths",
+            new SettingType<>("list of paths", ZooKeeperSettings::validPaths, paths -> true, "", true),
+            "",
+            "Paths under which the instances that Curator, Spring Cloud Zookeeper or Dubbo registers also appear as"
+                    + " services, such as /services and /dubbo. Use the same value on all members. Default: none.");
+
     /** The defaults, without a port. */
     static final ZooKeeperSettings DEFAULTS = new ZooKeeperSettings(
             new SettingValues(new SettingsCatalog(List.of(SECTION)), Map.of(), new SettingsErrors()));
@@ -87,12 +98,22 @@ public record ZooKeeperSettings(
                 values.get(NAMESPACE),
                 values.get(MIN_TIMEOUT),
                 values.get(MAX_TIMEOUT),
-                values.get(CHECK_INTERVAL));
+                values.get(CHECK_INTERVAL),
+                values.get(SERVICE_PATHS));
         values.check(
                 minSessionTimeout.compareTo(maxSessionTimeout) <= 0,
                 MIN_TIMEOUT,
                 values.text(MIN_TIMEOUT),
                 "at most zookeeper.max-session-timeout: " + values.text(MAX_TIMEOUT));
+    }
+
+    /** {@link SettingType#listOf} would join two paths that a blank separates. */
+    private static List<String> validPaths(String list) {
+        List<String> paths = ListText.words(list);
+        if (!paths.stream().allMatch(ZnodePaths::isValid)) {
+            throw new IllegalArgumentException("absolute paths without a trailing slash, such as /services");
+        }
+        return paths;
     }
 
     private static String validNamespace(String name) {

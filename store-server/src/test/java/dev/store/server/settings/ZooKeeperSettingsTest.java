@@ -32,6 +32,7 @@ class ZooKeeperSettingsTest {
         "zookeeper.listen, 127.0.0.1:7400, other than client.listen",
         "zookeeper.listen, 2181, host:port",
         "zookeeper.namespace, a/b, the name of a namespace",
+        "zookeeper.service-paths, services, absolute paths",
         "zookeeper.min-session-timeout, 1m, at most zookeeper.max-session-timeout: 40s"
     })
     void aWrongValueIsNamed(String name, String value, String expected) {

@@ -37,7 +37,7 @@ final class ClientIdentity {
     static final String VIA = "zookeeper";
 
     /** A token is the password of this digest user, because many programs can be configured only with a digest. */
-    private static final String TOKEN_USER = "store-token:";
+    static final String TOKEN_USER = "store-token:";
 
     private final Authorizer authorizer;
     private final Channel channel;

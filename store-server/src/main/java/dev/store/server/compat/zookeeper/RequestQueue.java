@@ -1,19 +1,17 @@
 package dev.store.server.compat.zookeeper;
 
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.znode.ZnodeError;
 import dev.store.raft.keyspace.znode.ZnodeException;
-import dev.store.raft.v1.ZnodeTxn;
+import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.v1.ZnodeTxnResult;
-import dev.store.raft.v1.ZnodeWrites;
-import dev.store.server.core.records.RecordFeed;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,8 @@ final class RequestQueue {
     private static final long RETRY_MS = 50;
 
     /** The operations whose responses consist mostly of the tree's own memory. */
-    private static final Set<OpCode> SHARED_RESPONSES = EnumSet.of(OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2);
+    private static final Set<OpCode> SHARED_RESPONSES =
+            EnumSet.of(OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2);
 
     private final Shared shared;
     private final Connection connection;
@@ -102,8 +101,8 @@ final class RequestQueue {
         } else if (!session.isStored() && request.op() != OpCode.CLOSE_SESSION && client.mayOpenSession()) {
             waiting = true;
             connection.store(session, () -> waiting = false);
-        } else if (!authorized && !client.passes(request::check)) {
-            await(client.authorize(request.op().method(), request::check), done -> authorized = true, this::denied);
+        } else if (!authorized && !client.passes(check(request))) {
+            await(client.authorize(request.op().method(), check(request)), done -> authorized = true, this::denied);
         } else if (request.body() instanceof Request.Write write && write.ops().isEmpty()) {
             // An empty multi needs no permission, so it must not reach the log.
             respond(ZnodeError.OK, new JuteWriter().writeMultiEnd().toByteString());
@@ -114,6 +113,13 @@ final class RequestQueue {
         } else {
             serveOther(request, session);
         }
+    }
+
+    private Consumer<ZnodePermissions> check(Request request) {
+        return permissions -> {
+            request.check(permissions);
+            shared.services().check(request, permissions);
+        };
     }
 
     private void serveOther(Request request, Session session) {
@@ -176,7 +182,7 @@ final class RequestQueue {
     }
 
     private void write(Session session) {
-        WriteBatch batch = new WriteBatch(queue, client, unbatched > 0);
+        WriteBatch batch = new WriteBatch(queue, client, unbatched > 0, request -> client.passes(check(request)));
         if (batch.size() > 1) {
             outbox.holdEventsAfter(shared.tree().zxid());
         }
@@ -251,7 +257,8 @@ final class RequestQueue {
 
     private void respond(ZnodeError error, ByteString body) {
         // Until setWatches is served, a client must keep the zxid of its previous connection.
-        boolean hasZxid = connection.attachment().session().isStored() && queue.element().op() != OpCode.AUTH;
+        boolean hasZxid =
+                connection.attachment().session().isStored() && queue.element().op() != OpCode.AUTH;
         respond(hasZxid ? shared.tree().zxid() : 0, error, body);
     }
 
@@ -262,9 +269,7 @@ final class RequestQueue {
         memory.add(-request.memoryBytes());
         authorized = false;
         unbatched = Math.max(0, unbatched - 1);
-        outbox.add(
-                JuteWriter.response(request.xid(), zxid, error, body),
-                SHARED_RESPONSES.contains(request.op()));
+        outbox.add(JuteWriter.response(request.xid(), zxid, error, body), SHARED_RESPONSES.contains(request.op()));
         shared.metrics().count(request.op(), error);
     }
 }

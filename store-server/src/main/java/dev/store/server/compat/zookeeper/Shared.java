@@ -10,6 +10,7 @@ record Shared(
         GrpcPort limits,
         ZnodeTree tree,
         ZnodeStore store,
+        ServicePaths services,
         ConnectionMemory memory,
         ZooKeeperMetrics metrics,
         RefusalLog refusals) {

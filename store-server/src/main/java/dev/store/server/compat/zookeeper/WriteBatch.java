@@ -1,20 +1,22 @@
 package dev.store.server.compat.zookeeper;
 
-import java.util.ArrayList;
-import dev.store.server.core.auth.Authorizer;
-import dev.store.raft.Caller;
-import java.util.concurrent.CompletableFuture;
-import java.util.EnumSet;
 import dev.store.api.error.ErrorCode;
-import java.util.List;
-import dev.store.server.core.records.RecordFeed;
-import java.util.Set;
 import dev.store.api.error.StoreException;
+import dev.store.raft.Caller;
 import dev.store.raft.keyspace.znode.ZnodeError;
 import dev.store.raft.v1.ZnodeResult;
 import dev.store.raft.v1.ZnodeTxn;
 import dev.store.raft.v1.ZnodeTxnResult;
 import dev.store.raft.v1.ZnodeWrites;
+import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.records.RecordFeed;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
 /** The writes at the head of a connection's queue that share one command. */
 final class WriteBatch {
     private static final int MAX_REQUESTS = 256;
@@ -51,8 +53,9 @@ final class WriteBatch {
      * Takes the first request, which must be an authorized write, and those after it that fit.
      *
      * @param alone whether to take only the first
+     * @param permitted whether a later request passes the permission checks at once
      */
-    WriteBatch(Iterable<Request> queue, ClientIdentity client, boolean alone) {
+    WriteBatch(Iterable<Request> queue, ClientIdentity client, boolean alone, Predicate<Request> permitted) {
         caller = client.caller();
         writes.addAllIdentities(client.identities());
         long bytes = 0;
@@ -62,7 +65,7 @@ final class WriteBatch {
             }
             ZnodeTxn txn = AclRequests.resolve(write.txn(), client.identities());
             bytes += txn.getSerializedSize();
-            if (!requests.isEmpty() && (bytes > MAX_BYTES || !client.passes(request::check))) {
+            if (!requests.isEmpty() && (bytes > MAX_BYTES || !permitted.test(request))) {
                 break;
             }
             requests.add(request);
@@ -102,7 +105,8 @@ final class WriteBatch {
     private void audit(Authorizer authorizer, ZnodeResult result) {
         for (int i = 0; i < result.getTxnsCount(); i++) {
             ZnodeTxnResult txn = result.getTxns(i);
-            String error = txn.getError() == 0 ? null : ZnodeError.of(txn.getError()).name();
+            String error =
+                    txn.getError() == 0 ? null : ZnodeError.of(txn.getError()).name();
             authorizer.recordWrite(caller, method(i), writes.getTxns(i), txn.getRevision(), error, true);
         }
     }
@@ -114,7 +118,12 @@ final class WriteBatch {
                 case DENY -> authorizer.reportDenial(caller, method(i), failure, true);
                 case REFUSE, DISCONNECT ->
                     authorizer.recordWrite(
-                            caller, method(i), writes.getTxns(i), 0, String.valueOf(failure.getMessage()), recovery == Recovery.REFUSE);
+                            caller,
+                            method(i),
+                            writes.getTxns(i),
+                            0,
+                            String.valueOf(failure.getMessage()),
+                            recovery == Recovery.REFUSE);
                 case RETRY, SPLIT -> {}
             }
         }

@@ -61,6 +61,8 @@ final class ZnodeTree implements RecordView {
     /** The last revision that changed the tree or a session. */
     private volatile long zxid;
 
+    private volatile Consumer<String> listener = path -> {};
+
     /**
      * The record of a session.
      *
@@ -77,6 +79,11 @@ final class ZnodeTree implements RecordView {
 
     ZnodeTree(String namespace) {
         this.namespace = namespace;
+    }
+
+    /** Sets the listener for the path of each node that changes. It runs on the view thread, and must only hand work over. */
+    void setListener(Consumer<String> changed) {
+        listener = changed;
     }
 
     long zxid() {
@@ -196,7 +203,11 @@ final class ZnodeTree implements RecordView {
     @GuardedBy("this")
     private void apply(RecordKind kind, ByteString key, @Nullable KeyRecord stored) {
         switch (kind) {
-            case ZNODE -> nodes.applyNode(ZnodeKeys.path(key), stored);
+            case ZNODE -> {
+                String path = ZnodeKeys.path(key);
+                nodes.applyNode(path, stored);
+                listener.accept(path);
+            }
             case ZNODE_CHILDREN -> nodes.applyChildren(ZnodeKeys.path(key), stored);
             case ZNODE_SESSION -> applySession(RecordKey.number(key), stored);
             default -> {}

@@ -6,10 +6,13 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.settings.ZooKeeperSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +26,15 @@ public final class ZooKeeperModule implements ServerModule {
 
     private final ZnodeTree tree;
     private final ZooKeeperMetrics metrics = new ZooKeeperMetrics();
+    private final ServiceDirectory directory;
+    private final Supplier<InstanceWriter> writer;
+    private volatile @Nullable ServiceMirror mirror;
     private volatile @Nullable ZooKeeperPort port;
 
-    public ZooKeeperModule(ZooKeeperSettings settings) {
+    /** @param writer is asked when the module opens */
+    public ZooKeeperModule(ZooKeeperSettings settings, ServiceDirectory directory, Supplier<InstanceWriter> writer) {
+        this.directory = directory;
+        this.writer = writer;
         this.tree = new ZnodeTree(settings.namespace());
     }
 
@@ -39,6 +48,10 @@ public final class ZooKeeperModule implements ServerModule {
         ZooKeeperSettings settings = context.settings().zookeeper();
         ZnodeStore store = new ZnodeStore(context, tree);
         context.everyOnLeader(settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store));
+        ServicePaths services = new ServicePaths(settings.servicePaths(), tree);
+        ServiceMirror started = new ServiceMirror(context, tree, services, directory, writer.get());
+        mirror = started;
+        started.start();
         if (settings.listen().isEmpty()) {
             return;
         }
@@ -47,7 +60,7 @@ public final class ZooKeeperModule implements ServerModule {
         try {
             port = new ZooKeeperPort(
                     settings.listen().get(),
-                    new Shared(context, ports.grpc(), tree, store, memory, metrics, new RefusalLog()));
+                    new Shared(context, ports.grpc(), tree, store, services, memory, metrics, new RefusalLog()));
         } catch (IOException e) {
             if (settings.chosen()) {
                 throw e;
@@ -58,6 +71,9 @@ public final class ZooKeeperModule implements ServerModule {
 
     @Override
     public void measure(MetricsCollector all) {
+        if (mirror != null) {
+            mirror.measure(all);
+        }
         ZooKeeperPort open = port;
         if (open != null) {
             metrics.measure(all, tree.counts(), open.connections());
@@ -74,6 +90,9 @@ public final class ZooKeeperModule implements ServerModule {
 
     @Override
     public void stop() {
+        if (mirror != null) {
+            mirror.close();
+        }
         ZooKeeperPort open = port;
         if (open != null) {
             open.close();

@@ -81,7 +81,7 @@ public final class BuiltInModules {
                         case XDS ->
                             new XdsModule(services.known(), policies, gateways, certificates, threads.watches());
                         case JSON -> new ConsoleModule();
-                        case ZOOKEEPER -> new ZooKeeperModule(settings.zookeeper());
+                        case ZOOKEEPER -> new ZooKeeperModule(settings.zookeeper(), services.known(), services::writer);
                     };
             modules.add(module);
         }

@@ -13,6 +13,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.FeatureLevelCheck;
+import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.subscription.Topic;
@@ -22,6 +23,7 @@ import dev.store.server.service.discovery.check.CheckProber;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.InstanceReaper;
 import dev.store.server.service.discovery.registry.OverrideExpiry;
+import dev.store.server.service.discovery.registry.RegistryWriter;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.ActiveCheckValidator;
 import dev.store.server.service.discovery.request.UpgradeValidator;
@@ -41,10 +43,16 @@ public final class DiscoveryModule implements ServerModule {
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
 
     private volatile @Nullable ServiceWatches watches;
+    private volatile @Nullable InstanceWriter writer;
 
     /** A read-only view of services and instances for other modules. */
     public ServiceDirectory known() {
         return new ServiceViewDirectory(view);
+    }
+
+    /** Write access for the jobs of other modules. Available once the module is open. */
+    public InstanceWriter writer() {
+        return Objects.requireNonNull(writer);
     }
 
     @Override
@@ -55,6 +63,7 @@ public final class DiscoveryModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         ServiceRegistry registry = new ServiceRegistry(context.replica(), context.records(), view);
+        writer = new RegistryWriter(registry);
         ActiveCheckValidator checks =
                 new ActiveCheckValidator(context.settings().checks());
         UpgradeValidator upgrade = new UpgradeValidator(
