@@ -51,6 +51,13 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The records of ZooKeeper's protocol, which the differential tests send on plain sockets. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
+      <version>${zookeeper.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -21,7 +21,8 @@ class DifferencesDocTest {
             "consul", "Consul",
             "eureka", "Eureka",
             "spring", "Config Server",
-            "dns", "Consul");
+            "dns", "Consul",
+            "zookeeper", "ZooKeeper");
 
     @Test
     void eachPageHasTheTableOfItsInterface() throws IOException {
