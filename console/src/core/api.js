@@ -10,7 +10,7 @@ const STREAM_IDLE_MS = 45_000;
 
 /** The reads that a node can also serve from its own state. */
 const LOCAL_READS =
-    /^(kv\/(get|history|list|range|search)|config\/(browse|get|history|list-schemas|search)|locks\/(describe-lock|list-locks)|lease\/list|(gateway|traffic)\/get)$/;
+    /^(kv\/(get|history|list|range|search)|config\/(browse|get|history|list-schemas|search)|locks\/(describe-lock|list-locks)|lease\/list|(gateway|traffic|znodes)\/get)$/;
 
 /** The methods whose request holds its own credential. */
 const LOGIN_METHODS = /^access\/(login|change-password|\w+-oidc-\w+)$/;

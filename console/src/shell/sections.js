@@ -30,6 +30,7 @@ export const SECTIONS = [
     { view: "approvals", label: "Approvals", icon: "check", kind: "configuration", load: () => loadView("approvals") },
     { view: "keys", label: "Keys", icon: "key", kind: "keys", load: () => loadView("keys") },
     { view: "locks", label: "Locks", icon: "lock", kind: "locks", load: () => loadView("locks") },
+    { view: "zookeeper", label: "ZooKeeper", icon: "tree", kind: "keys", load: () => loadView("zookeeper") },
     { view: "events", label: "Events", icon: "activity", load: () => loadView("events") },
     { view: "access", label: "Access", icon: "shield", load: () => loadView("access") },
 ];

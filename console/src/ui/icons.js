@@ -12,6 +12,7 @@ const PATHS = {
     shield: "M12 3 4.5 6v6c0 4.5 3 7.5 7.5 9 4.5-1.5 7.5-4.5 7.5-9V6zM9 12l2.2 2.2L15 10",
     activity: "M3 12h4l3-8 4 16 3-8h4",
     folder: "M3 5h6l2 3h10v11H3z",
+    tree: "M4 3h7v5H4zM14 10h6v4h-6zM14 17h6v4h-6zM7.5 8v11H14M7.5 12H14",
     server: "M4 4h16v7H4zM4 13h16v7H4zM8 7.5h.01M8 16.5h.01",
     globe: `${CIRCLE}M3 12h18M12 3c-4.5 5-4.5 13 0 18M12 3c4.5 5 4.5 13 0 18`,
     branch: "M3 12h6c4 0 4-6 8-6h4M9 12c4 0 4 6 8 6h4M18 3l3 3-3 3M18 15l3 3-3 3",

@@ -16,7 +16,7 @@ const CHOICES = { new: "A new lease", existing: "An existing lease", none: "No l
  * What a lease holds, as far as the user may see it.
  * @typedef {object} Attachments
  * @property {string[] | undefined} keys undefined if their names are too large for one response
- * @property {number} total the number of keys, service instances and locks
+ * @property {number} total the number of keys, service instances, locks and znodes
  */
 
 function ttlFields() {

@@ -27,7 +27,7 @@ async function loadLease(request, signal) {
         return readLease(request, signal);
     });
     if (!lease) return null;
-    // Only the list counts service instances and locks.
+    // Only the list counts service instances, locks and znodes.
     const after_lease_id = String(BigInt(lease.lease_id) - 1n);
     const [info] = (await call("lease/list", { namespace: request.namespace, after_lease_id, limit: 1 }, { signal }))
         .leases;
@@ -117,7 +117,7 @@ class LeasePage extends View {
                 ["Time to live", duration(lease.granted_ttl_ms)],
                 ["Granted", time(lease.granted_at_ms)],
                 ["ID in etcdctl", html`<code>${BigInt(lease.lease_id).toString(16)}</code>`],
-                ["Instances and locks", others > 0 ? others : undefined],
+                ["Instances, locks and znodes", others > 0 ? others : undefined],
             ])}
         </section>`;
     }

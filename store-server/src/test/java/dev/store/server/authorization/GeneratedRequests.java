@@ -147,6 +147,7 @@ final class GeneratedRequests {
                 switch (name) {
                     case "namespace" -> List.of(OtherTenantData.TENANT, "*");
                     case "group", "groups" -> List.of(OtherTenantData.THEIRS, "", "*", "store.traffic");
+                    case "path" -> List.of(OtherTenantData.THEIRS, "", "*", OtherTenantData.THEIR_ZNODE, "/own");
                     default -> List.of(OtherTenantData.THEIRS, "", "*");
                 };
         return switch (field.getJavaType()) {

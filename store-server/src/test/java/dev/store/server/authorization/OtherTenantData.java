@@ -63,6 +63,7 @@ final class OtherTenantData {
     static final String OWN = "own";
     static final String THEIRS = "theirs";
     static final String TENANT = "tenant";
+    static final String THEIR_ZNODE = "/theirs-znode";
 
     static final String MARKER = "c4n4ry-marker";
     private static final String MARKED_NETWORK = "203.0.113.";

@@ -72,6 +72,10 @@ class TenantIsolationTest {
                 .token("reader", "reader");
         otherTenant = new OtherTenantData(permissions, cluster.node(0));
         otherTenant.createOwnData();
+        try (ZooKeeperClient owner = new ZooKeeperClient(cluster.node(0)).withToken(TestAccessControl.secret("root"))) {
+            owner.create(OtherTenantData.THEIR_ZNODE, OtherTenantData.MARKER);
+            owner.create("/" + OtherTenantData.MARKER + "-listed", "");
+        }
         generated = new GeneratedRequests(otherTenant);
         methods = ServedMethods.of(permissions.as("root"));
     }
@@ -123,6 +127,7 @@ class TenantIsolationTest {
                     "store.v1.Locks/DescribeLock",
                     "store.v1.Locks/ListLocks",
                     "store.v1.Traffic/Get",
+                    "store.v1.Znodes/Get",
                     "etcdserverpb.KV/Range",
                     "etcdserverpb.Watch/Watch",
                     "v3electionpb.Election/Leader",

@@ -12,6 +12,7 @@ import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.settings.ZooKeeperSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,9 @@ public final class ZooKeeperModule implements ServerModule {
         ServiceMirror started = new ServiceMirror(context, tree, services, directory, writer.get());
         mirror = started;
         started.start();
+        IntSupplier openPort =
+                () -> port == null ? 0 : settings.listen().orElseThrow().port();
+        ports.grpc().add(new ZnodesService(context, tree, openPort));
         if (settings.listen().isEmpty()) {
             return;
         }

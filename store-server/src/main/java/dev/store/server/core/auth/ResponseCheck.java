@@ -12,6 +12,7 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.znode.ZnodePermissions;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the caller may read every key, configuration entry, service, lock and traffic policy in a response,
+ * Checks that the caller may read every key, znode, configuration entry, service, lock and traffic policy in a response,
  * whatever the request asked for. This is a second line of defense: it blocks the data if a {@link MethodPermission}
  * and its service disagree about what a request means.
  *
@@ -38,10 +39,14 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseCheck {
     private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
+    /** A node of ZooKeeper's tree, whose path has its own rules. */
+    private static final RecordType ZNODE = new RecordType(AccessKind.ACCESS_KIND_KEYS, "", "path");
+
     /** The message types that stand for a stored record, and the fields that name it. */
     private static final Map<String, RecordType> RECORDS = Map.of(
             "store.v1.KeyValue", new RecordType(AccessKind.ACCESS_KIND_KEYS, "", "key"),
             "mvccpb.KeyValue", new RecordType(AccessKind.ACCESS_KIND_KEYS, "", "key"),
+            "store.v1.ZnodeInfo", ZNODE,
             "store.v1.Instance", new RecordType(AccessKind.ACCESS_KIND_SERVICES, "", "service"),
             "store.v1.InstanceRef", new RecordType(AccessKind.ACCESS_KIND_SERVICES, "", "service"),
             "store.v1.ServiceSummary", new RecordType(AccessKind.ACCESS_KIND_SERVICES, "", "service"),
@@ -219,12 +224,24 @@ public final class ResponseCheck {
             for (int i = 1; i < parts.length; i++) {
                 name = name.concat(SLASH).concat(parts[i]);
             }
-            if (!permissions.allows(RequiredPermission.read(type.kind(), namespace, NameRange.of(name)))) {
+            if (!mayRead(type, name)) {
                 // The caller may not learn the name either.
                 throw new StoreException(
                         ErrorCode.PERMISSION_DENIED,
                         "the response contains data in namespace \"" + namespace
                                 + "\" that the caller may not read (expected: a request for permitted names only)");
+            }
+        }
+
+        private boolean mayRead(RecordType type, ByteString name) {
+            if (!type.equals(ZNODE)) {
+                return permissions.allows(RequiredPermission.read(type.kind(), namespace, NameRange.of(name)));
+            }
+            try {
+                new ZnodePermissions(permissions, namespace).requireRead(name.toStringUtf8());
+                return true;
+            } catch (StoreException e) {
+                return false;
             }
         }
     }

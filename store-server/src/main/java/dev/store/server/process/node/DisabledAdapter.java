@@ -36,7 +36,8 @@ record DisabledAdapter(Adapter adapter) implements ServerModule {
         return switch (adapter) {
             case ETCD -> List.of("etcdserverpb.", "v3lockpb.", "v3electionpb.");
             case XDS -> List.of("envoy.service.", "store.v1.Xds/");
-            case CONSUL, EUREKA, SPRING, DNS, JSON, ZOOKEEPER -> List.of();
+            case ZOOKEEPER -> List.of("store.v1.Znodes/");
+            case CONSUL, EUREKA, SPRING, DNS, JSON -> List.of();
         };
     }
 
@@ -46,7 +47,8 @@ record DisabledAdapter(Adapter adapter) implements ServerModule {
             case CONSUL -> List.of("/v1/");
             case EUREKA -> List.of("/eureka/");
             case SPRING -> List.of("/spring/");
-            case DNS, ZOOKEEPER -> List.of();
+            case DNS -> List.of();
+            case ZOOKEEPER -> List.of("/api/v1/znodes/");
             case XDS -> List.of("/api/v1/xds/", "/sd/prometheus/proxies");
             case JSON -> List.of("/api/v1/", "/ui/", "/ui");
         };

@@ -18,7 +18,8 @@ final class ClientCalls {
             "store.v1.Cluster/Members",
             "store.v1.Access/WhoAmI",
             "store.v1.Namespaces/List",
-            "store.v1.Events/List");
+            "store.v1.Events/List",
+            "store.v1.Znodes/Get");
 
     /** The methods that wait for other clients. Their durations and timeouts say nothing about the member. */
     private static final Set<String> WAITING = Set.of(

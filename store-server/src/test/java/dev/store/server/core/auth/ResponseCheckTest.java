@@ -10,6 +10,7 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigListSchemasResponse;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ConfigSubscribeResponse;
+import dev.store.api.v1.GetZnodeResponse;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.ListLocksResponse;
@@ -60,6 +61,12 @@ class ResponseCheckTest {
         assertChecked(
                 TxnResponse.getDefaultInstance(), "result {results {txn {results {put {previous {key: 'NAME'}}}}}}");
         assertChecked(WatchResponse.getDefaultInstance(), "events {entry {key: 'own'} previous {key: 'NAME'}}");
+    }
+
+    @Test
+    void znodes() throws Exception {
+        assertChecked(GetZnodeResponse.getDefaultInstance(), "node {path: 'NAME'}");
+        assertChecked(GetZnodeResponse.getDefaultInstance(), "node {path: 'own'} children {path: 'NAME'}");
     }
 
     @Test

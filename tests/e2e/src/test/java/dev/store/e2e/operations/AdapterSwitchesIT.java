@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a cluster whose leader has all protocol adapters switched off, while the other member serves them. */
 class AdapterSwitchesIT {
     private static final String ALL_OFF =
-            "\nadapters: {json: false, etcd: false, consul: false, spring: false, eureka: false, dns: false, xds: false}\n";
+            "\nadapters: {json: false, etcd: false, consul: false, spring: false, eureka: false, dns: false, xds: false,"
+                    + " zookeeper: false}\n";
     private static final Map<String, String> ADAPTERS_BY_PATH = Map.of(
             "/ui/", "json",
             "/api/v1/kv/get", "json",
@@ -31,6 +32,7 @@ class AdapterSwitchesIT {
             "/spring/shop/default", "spring",
             "/eureka/apps", "eureka",
             "/api/v1/xds/list-clients", "xds",
+            "/api/v1/znodes/get", "zookeeper",
             "/sd/prometheus/proxies", "xds");
 
     private final HttpClient http =

@@ -1,0 +1,69 @@
+package dev.store.server.compat.zookeeper;
+
+import dev.store.api.v1.ZnodeAclEntry;
+import dev.store.api.v1.ZnodeInfo;
+import dev.store.api.v1.ZnodeStatus;
+import dev.store.api.v1.ZnodeType;
+import dev.store.raft.keyspace.znode.Znode;
+import dev.store.raft.v1.ZnodeAcl;
+import dev.store.raft.v1.ZnodeMode;
+import dev.store.raft.v1.ZnodeStat;
+
+/** Converts nodes of the tree to the messages of {@code store.v1}. */
+final class ZnodeMessages {
+    private ZnodeMessages() {}
+
+    /** A node that its ACL hides from the caller. */
+    static ZnodeInfo.Builder restricted(String path) {
+        return ZnodeInfo.newBuilder().setPath(path).setRestricted(true);
+    }
+
+    /** A node without its data and ACL. */
+    static ZnodeInfo.Builder summary(String path, Znode node) {
+        return ZnodeInfo.newBuilder()
+                .setPath(path)
+                .setType(type(node.value().getMode()))
+                .setTtlMs(node.value().getTtlMs())
+                .setStat(status(node.stat()));
+    }
+
+    /** A node with its data, and with its ACL but not the hashes of passwords. */
+    static ZnodeInfo.Builder complete(String path, Znode node) {
+        ZnodeInfo.Builder message = summary(path, node);
+        if (node.value().hasData()) {
+            message.setData(node.value().getData());
+        }
+        for (ZnodeAcl entry : AclRequests.shown(node.value().getAclList(), false)) {
+            message.addAcl(ZnodeAclEntry.newBuilder()
+                    .setScheme(entry.getIdentity().getScheme())
+                    .setId(entry.getIdentity().getText())
+                    .setPermissions(entry.getPermissions()));
+        }
+        return message;
+    }
+
+    private static ZnodeType type(ZnodeMode mode) {
+        return switch (mode) {
+            case ZNODE_MODE_PERSISTENT -> ZnodeType.ZNODE_TYPE_PERSISTENT;
+            case ZNODE_MODE_EPHEMERAL -> ZnodeType.ZNODE_TYPE_EPHEMERAL;
+            case ZNODE_MODE_CONTAINER -> ZnodeType.ZNODE_TYPE_CONTAINER;
+            case ZNODE_MODE_TTL -> ZnodeType.ZNODE_TYPE_TTL;
+            case UNRECOGNIZED -> ZnodeType.ZNODE_TYPE_UNSPECIFIED;
+        };
+    }
+
+    private static ZnodeStatus.Builder status(ZnodeStat stat) {
+        return ZnodeStatus.newBuilder()
+                .setCzxid(stat.getCzxid())
+                .setMzxid(stat.getMzxid())
+                .setPzxid(stat.getPzxid())
+                .setCtimeMs(stat.getCtime())
+                .setMtimeMs(stat.getMtime())
+                .setVersion(stat.getVersion())
+                .setCversion(stat.getCversion())
+                .setAversion(stat.getAversion())
+                .setEphemeralOwner(stat.getEphemeralOwner())
+                .setDataLength(stat.getDataLength())
+                .setNumChildren(stat.getNumChildren());
+    }
+}
