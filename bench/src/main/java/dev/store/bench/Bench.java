@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             RunCommand.class,
             FleetCommand.class,
             SummaryCommand.class,
+            ZookeeperCommand.class,
             PairedCommand.class,
             CompareCommand.class,
             ReportCommand.class,

@@ -47,8 +47,8 @@ final class CompareCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             defaultValue = "etcd,store-etcd",
-            description = "etcd, store-etcd (Store over etcd's protocol), store (over its own API), zookeeper. Factors"
-                    + " are relative to the first.")
+            description = "etcd, store-etcd (Store over etcd's protocol), store (over its own API), zookeeper,"
+                    + " store-zookeeper (Store over ZooKeeper's protocol). Factors are relative to the first.")
     private List<String> systems = List.of();
 
     @Option(

@@ -23,10 +23,14 @@ public final class LocalCluster extends Cluster {
     private final int voters;
     private final boolean secure;
     private final String jvmOptions;
+    /** Whether {@link #endpoints} are the ZooKeeper ports. The client port is then a node's third port. */
+    private final boolean zookeeper;
+
     private ClientCredentials administrator = ClientCredentials.NONE;
 
-    private LocalCluster(Path program, int voters, int learners, boolean secure, String jvmOptions) {
-        super(voters + learners, 2);
+    private LocalCluster(Path program, int voters, int learners, boolean secure, String jvmOptions, boolean zookeeper) {
+        super(voters + learners, zookeeper ? 3 : 2);
+        this.zookeeper = zookeeper;
         this.program = program;
         this.voters = voters;
         this.secure = secure;
@@ -41,7 +45,7 @@ public final class LocalCluster extends Cluster {
      * @param jvmOptions replaces the server's memory and collector flags; empty for its defaults
      */
     public static LocalCluster start(Path home, int size, String jvmOptions) {
-        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, jvmOptions));
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, jvmOptions, false));
     }
 
     /**
@@ -51,7 +55,16 @@ public final class LocalCluster extends Cluster {
      * @param secure whether to require TLS and enforce access control
      */
     public static LocalCluster start(Path layout, int voters, int learners, boolean secure) {
-        return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, ""));
+        return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", false));
+    }
+
+    /** Starts a cluster with default settings and {@code zookeeper.listen}. Its endpoints are the ZooKeeper ports. */
+    public static LocalCluster startForZookeeperClients(Path home, int size) {
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, "", true));
+    }
+
+    private String clientEndpoint(int node) {
+        return "127.0.0.1:" + port(node, zookeeper ? 2 : 0);
     }
 
     @Override
@@ -78,7 +91,7 @@ public final class LocalCluster extends Cluster {
                     "add",
                     name(node),
                     "--client",
-                    endpoints().get(node),
+                    clientEndpoint(node),
                     "--raft",
                     "127.0.0.1:" + port(node, 1));
         }
@@ -107,7 +120,10 @@ public final class LocalCluster extends Cluster {
                 "env",
                 "STORE_CONFIG=" + directory().resolve("contexts.yaml"),
                 "STORE_TIMEOUT=60s",
-                "STORE_ENDPOINTS=" + String.join(",", endpoints().subList(0, voters))));
+                "STORE_ENDPOINTS="
+                        + IntStream.range(0, voters)
+                                .mapToObj(this::clientEndpoint)
+                                .collect(Collectors.joining(","))));
         if (administrator.caBundle() != null) {
             command.add("STORE_CA=" + administrator.caBundle());
         }
@@ -127,8 +143,7 @@ public final class LocalCluster extends Cluster {
     @Override
     NodeCommand command(int node, Path own) throws IOException {
         String members = IntStream.range(0, node < voters ? voters : 0)
-                .mapToObj(i ->
-                        name(i) + "=127.0.0.1:" + port(i, 1) + "/" + endpoints().get(i))
+                .mapToObj(i -> name(i) + "=127.0.0.1:" + port(i, 1) + "/" + clientEndpoint(i))
                 .collect(Collectors.joining(","));
         String yaml = """
                 node:
@@ -144,7 +159,7 @@ public final class LocalCluster extends Cluster {
                   members: "%s"
                   join: %s
                 """.formatted(
-                        name(node), own.resolve("data"), endpoints().get(node), port(node, 1), members, node >= voters);
+                        name(node), own.resolve("data"), clientEndpoint(node), port(node, 1), members, node >= voters);
         if (secure) {
             yaml += """
                     tls:
@@ -153,6 +168,9 @@ public final class LocalCluster extends Cluster {
                       key: "%1$s/%2$s-key.pem"
                       authorities: "%1$s/ca.pem"
                     """.formatted(directory(), name(node));
+        }
+        if (zookeeper) {
+            yaml += "zookeeper:\n  listen: \"" + endpoints().get(node) + "\"\n";
         }
         Path config = Files.writeString(own.resolve("store.yaml"), yaml);
         Map<String, String> environment = new HashMap<>();
@@ -167,7 +185,7 @@ public final class LocalCluster extends Cluster {
 
     @Override
     Role role(int node) {
-        return GrpcRoleProbe.query(endpoints().get(node), administrator(), channel -> {
+        return GrpcRoleProbe.query(clientEndpoint(node), administrator(), channel -> {
             StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());

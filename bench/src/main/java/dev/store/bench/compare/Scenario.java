@@ -71,6 +71,57 @@ public enum Scenario {
                     "8 clients, one lock: hand-overs/s",
                     trial.load("lock-contended@8", brief).perSecond());
         }
+    },
+    /**
+     * What ZooKeeper's clients do, first on the fresh cluster and then after the warm-up. A client has a session of its
+     * own, unless the row says otherwise.
+     */
+    ZNODES {
+        @Override
+        void run(Trial trial) {
+            IdleWaiter.pause(AFTER_READY);
+            Measurement first = trial.sequentialPuts(500, Duration.ZERO);
+            trial.record("cold, 1 client: p50 of setData, ms", first.latency().p50() / 1e3);
+            trial.record(
+                    "cold, 64 clients: setData/s",
+                    trial.load("put@64/64", Duration.ZERO).perSecond());
+
+            Measurement writes = trial.load("put@64/64", trial.warmUp());
+            trial.record("64 clients: setData/s", writes.perSecond());
+            trial.record("64 clients: p99 of setData, ms", writes.latency().p99() / 1e3);
+            trial.record("64 clients: CPU per setData, µs", writes.serverMicrosPerOp());
+            trial.record("64 clients: memory per node, MiB", writes.server().residentBytes() / MEBIBYTE);
+            Measurement alone = trial.sequentialPuts(500, Duration.ZERO);
+            trial.record("1 client: p50 of setData, ms", alone.latency().p50() / 1e3);
+
+            Duration brief = trial.interval().dividedBy(2);
+            trial.record(
+                    "64 clients on 6 sessions: setData/s",
+                    trial.load("put@64/6", brief).perSecond());
+            trial.record(
+                    "64 clients: getData/s",
+                    trial.load("get-serializable@64/64", brief).perSecond());
+            trial.record(
+                    "64 clients: sync and getData/s",
+                    trial.load("get@64/64", brief).perSecond());
+            Measurement events = trial.load("watch@64/64", brief);
+            trial.record("64 watchers, 64 writing sessions: events/s", events.eventsPerSecond());
+            Measurement push = trial.load("config-push@64/1", brief);
+            trial.record(
+                    "64 watchers, 1 writer: p50 until all have the event, ms",
+                    push.latency().p50() / 1e3);
+            trial.record(
+                    "64 clients, a lock each: grants/s",
+                    trial.load("lock@64/64", brief).perSecond());
+            Measurement contended = trial.load("lock-contended@64/64", brief);
+            trial.record("64 clients, one lock: hand-overs/s", contended.perSecond());
+        }
+
+        /** Fewer than in the other scenarios, because the creation of the znodes would warm the cluster up. */
+        @Override
+        int keys() {
+            return 10_000;
+        }
     };
 
     /** The time that a new cluster gets to finish its start before the first put. */
@@ -79,6 +130,11 @@ public enum Scenario {
     private static final double MEBIBYTE = 1 << 20;
 
     abstract void run(Trial trial);
+
+    /** Returns the number of distinct keys. */
+    int keys() {
+        return 100_000;
+    }
 
     private static void recordPuts(Trial trial, String clients, Measurement puts) {
         trial.record(clients + ": puts/s", puts.perSecond());

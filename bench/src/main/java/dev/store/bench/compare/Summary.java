@@ -58,7 +58,7 @@ public final class Summary {
             for (Scenario scenario : options.scenarios()) {
                 for (SystemUnderTest system : BlockOrder.of(options.peers(), block)) {
                     idleWaiter.await();
-                    try (Trial trial = new Trial(options, system, progress)) {
+                    try (Trial trial = new Trial(options, system, scenario.keys(), progress)) {
                         scenario.run(trial);
                         trial.results().forEach((row, value) -> table.add(row, system, value));
                     }
@@ -71,7 +71,8 @@ public final class Summary {
     /** Warms up this JVM. Otherwise its cold code would slow down the first system's measurements. */
     private void warmUpDriver() {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        try (Trial trial = new Trial(options, options.peers().get(0), discarded)) {
+        int keys = options.scenarios().stream().mapToInt(Scenario::keys).min().orElse(1);
+        try (Trial trial = new Trial(options, options.peers().get(0), keys, discarded)) {
             trial.sequentialPuts(DRIVER_WARM_UP_PUTS, Duration.ZERO);
             trial.load("put@64/9", Duration.ZERO);
         }

@@ -51,7 +51,11 @@ final class SummaryTable {
             List<Double> factors = IntStream.range(0, base.size())
                     .mapToObj(i -> column.get(i) / base.get(i))
                     .toList();
-            cells.add(MedianRange.of(factors).asFactor());
+            // A count may be zero, and then has no factor.
+            cells.add(
+                    factors.stream().allMatch(Double::isFinite)
+                            ? MedianRange.of(factors).asFactor()
+                            : "");
         }
         return cells;
     }

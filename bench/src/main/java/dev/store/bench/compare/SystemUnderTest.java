@@ -65,6 +65,19 @@ public enum SystemUnderTest {
         Session open(List<String> endpoints, int connections) {
             return new ZookeeperSession(endpoints, connections);
         }
+    },
+    /** Store, over ZooKeeper's protocol. */
+    STORE_ZOOKEEPER("Store, three processes, defaults; load over ZooKeeper's protocol, with the same client code as for"
+            + " ZooKeeper") {
+        @Override
+        Cluster start(Path home) {
+            return LocalCluster.startForZookeeperClients(home, NODES);
+        }
+
+        @Override
+        Session open(List<String> endpoints, int connections) {
+            return new ZookeeperSession(endpoints, connections);
+        }
     };
 
     static final int NODES = 3;

@@ -21,19 +21,20 @@ import java.util.Map;
 
 /** One system's fresh cluster, on which a {@link Scenario} runs its workloads and records its results. */
 final class Trial implements AutoCloseable {
-    private static final int KEYS = 100_000;
     private static final int VALUE_BYTES = 256;
 
     private final Summary.Options options;
     private final SystemUnderTest system;
+    private final int keys;
     private final PrintStream progress;
     private final Cluster cluster;
     private final Servers servers;
     private final Map<String, Double> results = new LinkedHashMap<>();
 
-    Trial(Summary.Options options, SystemUnderTest system, PrintStream progress) {
+    Trial(Summary.Options options, SystemUnderTest system, int keys, PrintStream progress) {
         this.options = options;
         this.system = system;
+        this.keys = keys;
         this.progress = progress;
         long start = System.nanoTime();
         this.cluster = system.start(options.home());
@@ -111,8 +112,8 @@ final class Trial implements AutoCloseable {
         return results;
     }
 
-    private static Workload workload(Session session, Job job, LoadDriver driver) {
-        return session.workload(job, LoadSettings.standard(KEYS, VALUE_BYTES, job.watchers()), driver)
+    private Workload workload(Session session, Job job, LoadDriver driver) {
+        return session.workload(job, LoadSettings.standard(keys, VALUE_BYTES, job.watchers()), driver)
                 .orElseThrow(() -> new IllegalArgumentException("this system has no workload " + job.label()));
     }
 

@@ -27,7 +27,7 @@ final class Versions {
                                     .map(program -> firstLine(program.toString(), "--version")
                                             .replace("etcd Version: ", ""))
                                     .orElse(UNKNOWN));
-                case STORE, STORE_ETCD ->
+                case STORE, STORE_ETCD, STORE_ZOOKEEPER ->
                     versions.put(
                             "store_commit", firstLine("git", "-C", home.toString(), "describe", "--always", "--dirty"));
                 case ZOOKEEPER -> versions.put("zookeeper_version", Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO);

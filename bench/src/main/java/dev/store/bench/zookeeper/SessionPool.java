@@ -53,7 +53,7 @@ final class SessionPool implements AutoCloseable {
         // Close the sessions in parallel, because each close is a replicated write.
         handles.parallelStream().forEach(handle -> {
             try {
-                handle.close(1_000);
+                handle.close();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
