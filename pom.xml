@@ -98,6 +98,7 @@
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
     <zookeeper.version>3.9.5</zookeeper.version>
+    <curator.version>5.9.0</curator.version>
     <metrics.version>4.2.40</metrics.version>
     <envoy-api.version>1.0.49</envoy-api.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -432,6 +433,11 @@
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
         <version>${zookeeper.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-recipes</artifactId>
+        <version>${curator.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>

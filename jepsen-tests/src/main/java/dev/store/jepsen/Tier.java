@@ -64,6 +64,7 @@ enum Tier {
                     new Pair(WorkloadKind.WATCH, FaultGroup.PARTITION),
                     new Pair(WorkloadKind.LEASE, FaultGroup.PAUSE),
                     new Pair(WorkloadKind.LOCK, FaultGroup.PARTITION),
+                    new Pair(WorkloadKind.CURATOR, FaultGroup.CUT_OFF),
                     new Pair(WorkloadKind.ONCE, FaultGroup.KILL),
                     new Pair(WorkloadKind.ACCESS, FaultGroup.PARTITION));
         }

@@ -21,9 +21,14 @@ public final class Histories {
 
     /** The timeline that the history's {@code timeline} operation contains. */
     public static Timeline timeline(History history) {
-        List<Operation> found = history.calls("timeline");
+        return timeline(history, "timeline");
+    }
+
+    /** The timeline that is the result of the operation with this name. */
+    public static Timeline timeline(History history, String f) {
+        List<Operation> found = history.calls(f);
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("no timeline in the history (expected: one, written at its end)");
+            throw new IllegalArgumentException("no " + f + " in the history (expected: one, written at its end)");
         }
         return new Timeline(HistoryValues.readChanges(found.get(0).result()));
     }

@@ -43,6 +43,10 @@ public enum Fault {
     CUT_RING(PartitionFaults::ring, Capability.NAMESPACES),
     /** An asymmetric partition: drops the packets that the leader sends, but not those that it receives. */
     CUT_ONE_WAY(PartitionFaults::oneWay, Capability.NAMESPACES),
+    /** Isolates the leader from all other nodes, but not from its clients, for longer than a session lasts. */
+    CUT_OFF_LEADER(PartitionFaults::cutOffLeader, Capability.NAMESPACES),
+    /** Like {@link #CUT_OFF_LEADER}, for a follower. */
+    CUT_OFF_FOLLOWER(PartitionFaults::cutOffFollower, Capability.NAMESPACES),
     /** Isolates and reconnects the leader in quick succession. */
     CUT_FLAPPING(PartitionFaults::flapping, Capability.NAMESPACES),
     /** Drops a percentage of all packets between nodes. */

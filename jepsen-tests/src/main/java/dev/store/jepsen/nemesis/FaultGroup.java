@@ -17,6 +17,8 @@ public enum FaultGroup {
     PAUSE(Fault.PAUSE_LEADER, Fault.PAUSE_ONE, Fault.PAUSE_MAJORITY, Fault.PAUSE_ALL),
     /** Network partitions. */
     PARTITION(Fault.CUT_LEADER, Fault.CUT_ONE, Fault.CUT_HALVES, Fault.CUT_RING, Fault.CUT_ONE_WAY),
+    /** One member reaches only its clients, for longer than their sessions last. */
+    CUT_OFF(Fault.CUT_OFF_LEADER, Fault.CUT_OFF_FOLLOWER),
     /** Partitions that come and go in quick succession, and packet loss. */
     FLAPPING(Fault.CUT_FLAPPING, Fault.LOSE_PACKETS),
     /** Slow, reset and blackholed connections. */

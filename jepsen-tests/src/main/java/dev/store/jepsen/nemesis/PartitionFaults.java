@@ -14,6 +14,9 @@ final class PartitionFaults {
     private static final int FLAPS = 8;
     private static final int LOSS_PERCENT = 20;
 
+    /** The least time that a member stays cut off once the others have a leader. A session of 4 s expires sooner. */
+    private static final Duration CUT_OFF = Duration.ofSeconds(10);
+
     private PartitionFaults() {}
 
     static String leader(FaultContext context) {
@@ -28,6 +31,26 @@ final class PartitionFaults {
         List<Node> others = new ArrayList<>(context.cluster().live());
         others.remove(victim);
         return cut(context, () -> separate(context, List.of(victim), others), () -> victim.name() + " was isolated");
+    }
+
+    static String cutOffLeader(FaultContext context) {
+        Node leader = context.cluster().leader();
+        return cutOff(context, leader, () -> context.awaitNewLeader(leader));
+    }
+
+    static String cutOffFollower(FaultContext context) {
+        Node follower = context.anyFollower();
+        return cutOff(context, follower, () -> follower.name() + " was isolated");
+    }
+
+    private static String cutOff(FaultContext context, Node victim, Effect effect) {
+        List<Node> others = new ArrayList<>(context.cluster().live());
+        others.remove(victim);
+        return cut(context, () -> separate(context, List.of(victim), others), () -> {
+            String seen = effect.await();
+            Await.sleep(CUT_OFF);
+            return seen;
+        });
     }
 
     static String halves(FaultContext context) {

@@ -31,6 +31,7 @@ public record RunStatistics(
     private static final Set<String> METADATA_OPERATIONS = Set.of(
             "run",
             "timeline",
+            "journal",
             "watched",
             "compare-members",
             "subscription",

@@ -23,6 +23,7 @@ import dev.store.jepsen.history.OpType;
 import dev.store.jepsen.history.Operation;
 import dev.store.jepsen.workload.AccessWorkload;
 import dev.store.jepsen.workload.BankWorkload;
+import dev.store.jepsen.workload.CuratorWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,10 @@ public final class HistoryChecks {
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),
                                 new MutualExclusionChecker(PERMITS).check(calls));
+                    case CURATOR ->
+                        List.of(
+                                new FencingChecker().check(calls, Histories.timeline(history, CuratorWorkload.JOURNAL)),
+                                new MutualExclusionChecker(1).check(calls));
                     case ELECTION ->
                         List.of(new MutualExclusionChecker(1).check(calls), new ElectionChecker().check(calls));
                     case CONFIG -> List.of(new VersionsChecker().check(calls));

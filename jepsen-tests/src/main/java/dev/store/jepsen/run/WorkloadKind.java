@@ -6,6 +6,7 @@ import dev.store.jepsen.workload.AppendWorkload;
 import dev.store.jepsen.workload.ApplicationWorkload;
 import dev.store.jepsen.workload.BankWorkload;
 import dev.store.jepsen.workload.ConfigWorkload;
+import dev.store.jepsen.workload.CuratorWorkload;
 import dev.store.jepsen.workload.ElectionWorkload;
 import dev.store.jepsen.workload.LeaseWorkload;
 import dev.store.jepsen.workload.LockWorkload;
@@ -38,6 +39,8 @@ public enum WorkloadKind {
     LOCK(5, context -> new LockWorkload(context.nodes(), context.recorder(), context.random(), 1)),
     /** Semaphores with three permits. */
     SEMAPHORE(5, context -> new LockWorkload(context.nodes(), context.recorder(), context.random(), 3)),
+    /** Apache Curator's locks, over ZooKeeper's protocol. */
+    CURATOR(2, context -> new CuratorWorkload(context.nodes(), context.recorder(), context.random())),
     /** Leader elections and their observers. */
     ELECTION(2, context -> new ElectionWorkload(context.nodes(), context.recorder(), context.random())),
     /** Service instances that register, send heartbeats and then stop sending them. */

@@ -141,6 +141,22 @@ enum SeededBug {
                     "keyspace/request/LockGuards",
                     "if (holding(records, namespace, guard.getName(), guard.getToken()) == null) {",
                     "if (guard.getToken() < 0) {")),
+    /** A member that is cut off keeps responding to ZooKeeper's clients, although it cannot renew their sessions. */
+    CUT_OFF_MEMBER_RESPONDS(
+            WorkloadKind.CURATOR,
+            FaultGroup.CUT_OFF,
+            server(
+                    "compat/zookeeper/SessionKeeper",
+                    "return nanoClock.getAsLong() - confirmedNanos < thirdNanos + SLACK_NANOS;",
+                    "return true;"),
+            server(
+                    "compat/zookeeper/SessionKeeper",
+                    "listener.lost(\"the leader has not confirmed the session\")",
+                    "{}"),
+            server(
+                    "compat/zookeeper/ZooKeeperModule",
+                    "onLeaderLost(StoreException cause) {\n        ZooKeeperPort open = port;",
+                    "onLeaderLost(StoreException cause) {\n        ZooKeeperPort open = null;")),
     /** A semaphore grants one permit too many. */
     ONE_PERMIT_TOO_MANY(
             WorkloadKind.SEMAPHORE,

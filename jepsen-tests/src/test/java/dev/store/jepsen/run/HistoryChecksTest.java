@@ -88,6 +88,8 @@ class HistoryChecksTest {
             one.ok("", Map.of());
             one.invoke("timeline", null, Map.of());
             one.ok(List.of(), Map.of());
+            one.invoke("journal", null, Map.of());
+            one.ok(List.of(), Map.of());
             one.invoke("compare-members", null, Map.of());
             one.ok(2L, Map.of());
 

@@ -79,21 +79,26 @@ class RandomFaultsIT {
         report(recorder.history(), nemesis, verdicts);
     }
 
-    /** A run with network partitions, as {@code bin/jepsen run} does it. */
+    /** A run of two workloads in which the leader and a follower are cut off, as {@code bin/jepsen run} does it. */
     @Test
     void allGuaranteesHoldInARunOnADedicatedCluster() {
-        FaultGroup faults = FaultGroup.PARTITION;
+        FaultGroup faults = FaultGroup.CUT_OFF;
         assertThat(faults.unavailableReason())
                 .as("capabilities that this machine lacks")
                 .isEmpty();
         Path directory = Path.of("target", "jepsen", "run-" + seed);
+        List<RunSpec> cells = List.of(
+                new RunSpec(WorkloadKind.APPEND, faults, 4, 3, seed),
+                new RunSpec(WorkloadKind.CURATOR, faults, 4, 3, seed));
 
-        RunResult outcome = new Runner(System.out, true, SeededDefects.NONE)
-                .run(new RunSpec(WorkloadKind.APPEND, faults, 4, 3, seed), directory);
+        List<RunResult> outcomes =
+                new Runner(System.out, true, SeededDefects.NONE).run(cells, cell -> directory.resolve(cell.name()));
 
-        assertThat(outcome.status()).as(outcome.summary()).isEqualTo(RunResult.Status.VALID);
-        assertThat(HistoryChecks.verdicts(History.read(directory.resolve("history.edn"))))
-                .isEqualTo(outcome.verdicts());
+        assertThat(outcomes).hasSameSizeAs(cells).allSatisfy(outcome -> {
+            Path history = directory.resolve(outcome.spec().name()).resolve("history.edn");
+            assertThat(outcome.status()).as(outcome.summary()).isEqualTo(RunResult.Status.VALID);
+            assertThat(HistoryChecks.verdicts(History.read(history))).isEqualTo(outcome.verdicts());
+        });
     }
 
     private static List<WatchProcess> watchers(Cluster cluster, String prefix, long start, Random random) {
