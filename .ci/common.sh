@@ -55,7 +55,7 @@ debian_packages_of() {
     patroni) echo patroni python3-etcd ;;
     promtool) echo prometheus ;;
     setpriv) echo util-linux ;;
-    tc) echo iproute2 ;;
+    ip | tc) echo iproute2 ;;
     *) echo "$1" ;;
   esac
 }
