@@ -47,6 +47,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,6 +198,7 @@ class ZooKeeperServicesTest {
     }
 
     @Test
+    @Tag("full")
     void moreInstancesThanOneTurnWritesAppearAndVanish() throws Exception {
         int count = 1_100;
         try (ZooKeeperClient client = new ZooKeeperClient(node)) {
@@ -215,6 +217,7 @@ class ZooKeeperServicesTest {
     }
 
     @Test
+    @Tag("full")
     void aNewLeaderFinishesTheWorkOfTheOldOne(@TempDir Path directory) throws Exception {
         try (TestCluster three = TestCluster.start(directory, 3, SETTINGS)) {
             TestCluster.Node next = three.follower();

@@ -90,8 +90,11 @@ final class InstanceFields {
                 && !SECRET_VALUE.matcher(value).find();
     }
 
+    /** JSON can escape half of a surrogate pair, which protobuf cannot store. */
     private static boolean isText(String text, int maxLength) {
-        return text.length() <= maxLength && text.chars().noneMatch(Character::isISOControl);
+        return text.length() <= maxLength
+                && text.codePoints()
+                        .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
     }
 
     private static String zone(String text) {

@@ -101,6 +101,8 @@ class RegistrationFormatsTest {
         assertThat(provider.toString()).doesNotContain("hidden");
         assertThat(provider.getMetadataMap()).isEqualTo(Map.of("env", "test", "zone", "no zone"));
         assertThat(provider.getZone()).isEmpty();
+        assertThat(json(SPRING.replace("\"a\"", "\"\\ud800\"")).getMetadataMap())
+                .doesNotContainKey("zone");
         assertThat(json(SPRING).getZone()).isEqualTo("a");
         assertThat(json(DUBBO_APPLICATION.replace("\\\"version\\\":\\\"2.0.0", "\\\"token\\\":\\\"hidden"))
                         .toString())
