@@ -1,13 +1,13 @@
 package dev.store.raft.keyspace;
 
+import static dev.store.api.v1.ZnodeType.ZNODE_TYPE_CONTAINER;
+import static dev.store.api.v1.ZnodeType.ZNODE_TYPE_EPHEMERAL;
+import static dev.store.api.v1.ZnodeType.ZNODE_TYPE_PERSISTENT;
+import static dev.store.api.v1.ZnodeType.ZNODE_TYPE_TTL;
 import static dev.store.raft.keyspace.ZnodeOps.creation;
 import static dev.store.raft.keyspace.ZnodeOps.op;
 import static dev.store.raft.keyspace.ZnodeOps.txn;
 import static dev.store.raft.keyspace.ZnodeOps.writes;
-import static dev.store.raft.v1.ZnodeMode.ZNODE_MODE_CONTAINER;
-import static dev.store.raft.v1.ZnodeMode.ZNODE_MODE_EPHEMERAL;
-import static dev.store.raft.v1.ZnodeMode.ZNODE_MODE_PERSISTENT;
-import static dev.store.raft.v1.ZnodeMode.ZNODE_MODE_TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -82,33 +82,33 @@ class ZnodeCommandsTest {
         long revision = test.keyspace.revision();
 
         assertThat(test.applyAll(
-                        writes(SESSION, 1, txn(creation("/a", ZNODE_MODE_PERSISTENT))), ZnodeOps.close(SESSION, 1)))
+                        writes(SESSION, 1, txn(creation("/a", ZNODE_TYPE_PERSISTENT))), ZnodeOps.close(SESSION, 1)))
                 .allMatch(result -> result.getFailure().getCode().equals("STALE_OPERATION"));
         assertThat(test.keyspace.revision()).isEqualTo(revision);
     }
 
     @Test
     void theEndOfALeaseUpdatesTheParentsInTheSameRevision() {
-        write(creation("/p", ZNODE_MODE_PERSISTENT), creation("/p/kept", ZNODE_MODE_PERSISTENT));
-        write(creation("/p/a", ZNODE_MODE_EPHEMERAL));
+        write(creation("/p", ZNODE_TYPE_PERSISTENT), creation("/p/kept", ZNODE_TYPE_PERSISTENT));
+        write(creation("/p/a", ZNODE_TYPE_EPHEMERAL));
 
         // One entry, so the last node is not written yet when the lease ends.
         CommandResult revoked = test.applyAll(
-                        writes(SESSION, 1, txn(creation("/p/b", ZNODE_MODE_EPHEMERAL))), Commands.revoke(SESSION))
+                        writes(SESSION, 1, txn(creation("/p/b", ZNODE_TYPE_EPHEMERAL))), Commands.revoke(SESSION))
                 .get(1);
 
         assertThat(revoked.getRevokeLease().getDeleted()).isEqualTo(3);
         assertThat(node("/p").stat())
                 .extracting(ZnodeStat::getNumChildren, ZnodeStat::getCversion, ZnodeStat::getPzxid)
                 .containsExactly(1, 5, revoked.getRevision());
-        assertThat(test.apply(writes(SESSION, 1, txn(creation("/late", ZNODE_MODE_PERSISTENT))))
+        assertThat(test.apply(writes(SESSION, 1, txn(creation("/late", ZNODE_TYPE_PERSISTENT))))
                         .hasFailure())
                 .isTrue();
     }
 
     @Test
     void anExpiryIsCheckedAgain() {
-        write(creation("/ttl", ZNODE_MODE_TTL).setTtlMs(1_000), creation("/box", ZNODE_MODE_CONTAINER));
+        write(creation("/ttl", ZNODE_TYPE_TTL).setTtlMs(1_000), creation("/box", ZNODE_TYPE_CONTAINER));
         test.wallTimeMs += 600;
         write(op(ZnodeOp.Type.TYPE_SET_DATA, "/ttl"));
         test.wallTimeMs += 600;
@@ -117,7 +117,7 @@ class ZnodeCommandsTest {
                 .as("changed since")
                 .isNotEqualTo(ZnodeError.OK);
         assertThat(write(op(ZnodeOp.Type.TYPE_EXPIRE, "/box"))).as("never used").isNotEqualTo(ZnodeError.OK);
-        write(creation("/box/a", ZNODE_MODE_PERSISTENT));
+        write(creation("/box/a", ZNODE_TYPE_PERSISTENT));
         assertThat(write(op(ZnodeOp.Type.TYPE_EXPIRE, "/box"))).as("not empty").isNotEqualTo(ZnodeError.OK);
         write(op(ZnodeOp.Type.TYPE_DELETE, "/box/a"));
         test.wallTimeMs += 600;
@@ -128,7 +128,7 @@ class ZnodeCommandsTest {
     @Test
     void aCommandThatReachesALimitReportsTheRequestsThatItApplied() {
         ZnodeOp.Builder[] many = new ZnodeOp.Builder[Limits.LEASE_KEYS - 2];
-        Arrays.fill(many, creation("/e", ZNODE_MODE_EPHEMERAL).setSequential(true));
+        Arrays.fill(many, creation("/e", ZNODE_TYPE_EPHEMERAL).setSequential(true));
         assertThat(write(many)).isEqualTo(ZnodeError.OK);
         ZnodeTxn one = txn(many[0]);
 
@@ -143,7 +143,7 @@ class ZnodeCommandsTest {
         List<String> paths = IntStream.rangeClosed(0, Limits.ZNODE_MULTI_BYTES / data.size())
                 .mapToObj(i -> "/large" + i)
                 .toList();
-        paths.forEach(path -> write(creation(path, ZNODE_MODE_PERSISTENT).setData(data)));
+        paths.forEach(path -> write(creation(path, ZNODE_TYPE_PERSISTENT).setData(data)));
 
         assertThat(write(paths.stream()
                         .map(path -> op(ZnodeOp.Type.TYPE_CHECK, path))
@@ -169,7 +169,7 @@ class ZnodeCommandsTest {
                 RecordKey.of(RecordKind.ACCESS_MODE),
                 AccessModeRecord.newBuilder().setMode(AccessMode.ACCESS_MODE_ENFORCE));
         Command write = writes(
-                        SESSION, 1, txn(creation("/a", ZNODE_MODE_PERSISTENT).setSequential(true)))
+                        SESSION, 1, txn(creation("/a", ZNODE_TYPE_PERSISTENT).setSequential(true)))
                 .toBuilder()
                 .setPrincipal("alice")
                 .build();

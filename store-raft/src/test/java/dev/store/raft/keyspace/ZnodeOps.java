@@ -1,13 +1,13 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.znode.ZnodeAcls;
 import dev.store.raft.keyspace.znode.ZnodeKeys;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.SessionRecord;
 import dev.store.raft.v1.ZnodeCommand;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeTxn;
 import dev.store.raft.v1.ZnodeWrites;
@@ -56,7 +56,7 @@ public final class ZnodeOps {
         return ZnodeOp.newBuilder().setType(type).setZnode(path).setVersion(-1);
     }
 
-    public static ZnodeOp.Builder creation(String path, ZnodeMode mode) {
+    public static ZnodeOp.Builder creation(String path, ZnodeType mode) {
         return op(ZnodeOp.Type.TYPE_CREATE, path).setMode(mode);
     }
 
@@ -85,7 +85,7 @@ public final class ZnodeOps {
         for (int left = random.nextInt(4) == 0 ? 3 : 1; left > 0; left--) {
             String path = "/k" + random.nextInt(2) + "/c".repeat(random.nextInt(3));
             ZnodeOp.Builder op = op(ZnodeOp.Type.forNumber(Math.max(1, random.nextInt(8) - 1)), path)
-                    .setModeValue(random.nextInt(4))
+                    .setModeValue(1 + random.nextInt(4))
                     .setSequential(random.nextInt(20) == 0)
                     .setTtlMs(3_000)
                     .setData(Commands.bytes("data " + random.nextInt(100)));

@@ -4,10 +4,10 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeOp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,7 +144,7 @@ public final class DiskSpace {
 
     /** ZooKeeper's clients build locks and registrations from ephemeral nodes in containers. */
     private static boolean isPartOfLock(ZnodeOp op) {
-        return op.getMode() == ZnodeMode.ZNODE_MODE_EPHEMERAL || op.getMode() == ZnodeMode.ZNODE_MODE_CONTAINER;
+        return op.getMode() == ZnodeType.ZNODE_TYPE_EPHEMERAL || op.getMode() == ZnodeType.ZNODE_TYPE_CONTAINER;
     }
 
     private static boolean puts(Txn txn) {

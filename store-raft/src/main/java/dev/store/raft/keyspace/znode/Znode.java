@@ -1,6 +1,7 @@
 package dev.store.raft.keyspace.znode;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ChildrenRecord;
 import dev.store.raft.v1.ZnodeAcl;
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param childZxid the revision at which a child was last created or deleted; 0 if there has been none
  */
 public record Znode(ZnodeRecord value, long owner, int created, int children, long childZxid) {
-    private static final ZnodeRecord EMPTY =
-            ZnodeRecord.newBuilder().setData(ByteString.EMPTY).build();
+    private static final ZnodeRecord EMPTY = ZnodeRecord.newBuilder()
+            .setMode(ZnodeType.ZNODE_TYPE_PERSISTENT)
+            .setData(ByteString.EMPTY)
+            .build();
 
     private static final ZnodeRecord READ_ONLY = EMPTY.toBuilder()
             .addAcl(ZnodeAcl.newBuilder().setPermissions(ZnodeAcls.READ).setIdentity(ZnodeAcls.ANYONE))
@@ -82,9 +85,9 @@ public record Znode(ZnodeRecord value, long owner, int created, int children, lo
     public boolean isExpired(long nowMs) {
         return children == 0
                 && switch (value.getMode()) {
-                    case ZNODE_MODE_CONTAINER -> childZxid != 0;
-                    case ZNODE_MODE_TTL -> nowMs - value.getMtime() > value.getTtlMs();
-                    case ZNODE_MODE_PERSISTENT, ZNODE_MODE_EPHEMERAL, UNRECOGNIZED -> false;
+                    case ZNODE_TYPE_CONTAINER -> childZxid != 0;
+                    case ZNODE_TYPE_TTL -> nowMs - value.getMtime() > value.getTtlMs();
+                    case ZNODE_TYPE_PERSISTENT, ZNODE_TYPE_EPHEMERAL, ZNODE_TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
                 };
     }
 

@@ -3,8 +3,8 @@ package dev.store.raft.keyspace.znode;
 import static dev.store.raft.keyspace.znode.ZnodeException.require;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.v1.ZnodeIdentity;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeOpResult;
 import dev.store.raft.v1.ZnodeRecord;
@@ -96,7 +96,7 @@ public final class ZnodeEvaluator {
                 .setTtlMs(op.getTtlMs())
                 .setCzxid(tree.revision())
                 .setCtime(nowMs);
-        long owner = op.getMode() == ZnodeMode.ZNODE_MODE_EPHEMERAL ? client.sessionId : 0;
+        long owner = op.getMode() == ZnodeType.ZNODE_TYPE_EPHEMERAL ? client.sessionId : 0;
         Znode node = new Znode(withData(value, op).build(), owner, 0, 0, 0);
         tree.create(path, node);
         granted.remove(path);

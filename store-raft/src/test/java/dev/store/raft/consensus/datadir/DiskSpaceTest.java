@@ -11,11 +11,11 @@ import dev.store.api.v1.Delete;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.consensus.Cluster;
 import dev.store.raft.keyspace.ZnodeOps;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeOp;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class DiskSpaceTest {
     void rejectsPutsBeforeTheDiskIsFull() {
         poll(DiskSpace.SHORT_BYTES - 1);
 
-        for (Command command : new Command[] {PUT, txn(put()), record(5_000), znode(ZnodeMode.ZNODE_MODE_PERSISTENT)}) {
+        for (Command command : new Command[] {PUT, txn(put()), record(5_000), znode(ZnodeType.ZNODE_TYPE_PERSISTENT)}) {
             assertThatThrownBy(() -> space.requireSpace(command))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SPACE))
@@ -66,14 +66,14 @@ class DiskSpaceTest {
                     space.requireSpace(delete);
                     space.requireSpace(txn(deletion));
                     space.requireSpace(record(100));
-                    space.requireSpace(znode(ZnodeMode.ZNODE_MODE_EPHEMERAL));
+                    space.requireSpace(znode(ZnodeType.ZNODE_TYPE_EPHEMERAL));
                     space.requireSpace(
                             ZnodeOps.writes(1, 1, ZnodeOps.txn(ZnodeOps.op(ZnodeOp.Type.TYPE_DELETE, "/a"))));
                 })
                 .doesNotThrowAnyException();
     }
 
-    private static Command znode(ZnodeMode mode) {
+    private static Command znode(ZnodeType mode) {
         return ZnodeOps.writes(1, 1, ZnodeOps.txn(ZnodeOps.creation("/a", mode)));
     }
 

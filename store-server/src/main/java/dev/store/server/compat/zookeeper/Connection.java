@@ -43,7 +43,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
 
     private boolean greeted;
     private boolean finishing;
-    private ZnodeTree.@Nullable Attachment attachment;
+    private ZnodeTree.@Nullable Holder holder;
 
     /** Null until the session is stored. */
     private @Nullable SessionKeeper keeper;
@@ -66,13 +66,13 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         return client;
     }
 
-    ZnodeTree.Attachment attachment() {
-        return Objects.requireNonNull(attachment);
+    ZnodeTree.Holder holder() {
+        return Objects.requireNonNull(holder);
     }
 
     /** Whether requests may be served. */
     boolean isServing() {
-        return attachment != null && !finishing && channel.isActive();
+        return holder != null && !finishing && channel.isActive();
     }
 
     @Override
@@ -97,9 +97,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
 
     private void start(Handshake handshake) {
         if (handshake.sessionId() != 0) {
-            shared.limits().sockets().begin(channel, WorkClass.HEARTBEAT);
-            channel.closeFuture()
-                    .addListener(closed -> shared.limits().sockets().end(channel));
+            admit(WorkClass.HEARTBEAT);
             after(shared.store().resume(client.caller(), handshake), resumed -> {
                 outbox.add(resumed.map(handshake::accepted).orElseGet(handshake::expired));
                 resumed.ifPresentOrElse(session -> attach(session).touch(), this::finish);
@@ -110,7 +108,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         if (client.mayOpenSession()) {
             store(session, () -> outbox.add(handshake.accepted(session)));
         } else {
-            attachment = new ZnodeTree.Attachment(session, watcher, this::closeSoon);
+            holder = new ZnodeTree.Holder(session, watcher, this::closeSoon);
             outbox.add(handshake.accepted(session));
             touch();
         }
@@ -118,8 +116,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
 
     /** Stores a new session, and then runs an action. */
     void store(Session session, Runnable then) {
-        shared.limits().sockets().begin(channel, WorkClass.CHANGE);
-        channel.closeFuture().addListener(closed -> shared.limits().sockets().end(channel));
+        admit(WorkClass.CHANGE);
         long proposedNanos = System.nanoTime();
         after(shared.store().open(client.caller(), session), stored -> {
             SessionKeeper started = attach(stored);
@@ -129,9 +126,15 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         });
     }
 
+    /** Counts the connection as busy, so that it is not closed to make room. Fails if the member is full. */
+    private void admit(WorkClass work) {
+        shared.sockets().begin(channel, work);
+        channel.closeFuture().addListener(closed -> shared.sockets().end(channel));
+    }
+
     private SessionKeeper attach(Session session) {
-        attachment = new ZnodeTree.Attachment(session, watcher, this::closeSoon);
-        if (!shared.tree().attach(attachment)) {
+        holder = new ZnodeTree.Holder(session, watcher, this::closeSoon);
+        if (!shared.tree().attach(holder)) {
             throw new StoreException(ErrorCode.STALE_OPERATION, "the session has ended or moved");
         }
         cancelTimeout();
@@ -148,8 +151,8 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
     void touch() {
         if (keeper != null) {
             keeper.touch();
-        } else if (attachment != null) {
-            closeAfter(attachment.session().timeoutMs());
+        } else if (holder != null) {
+            closeAfter(holder.session().timeoutMs());
         }
     }
 
@@ -295,8 +298,8 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         if (keeper != null) {
             keeper.stop();
         }
-        if (attachment != null) {
-            shared.tree().detach(attachment);
+        if (holder != null) {
+            shared.tree().detach(holder);
         }
     }
 }

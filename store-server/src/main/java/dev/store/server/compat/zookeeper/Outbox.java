@@ -1,15 +1,15 @@
 package dev.store.server.compat.zookeeper;
 
-import java.util.ArrayDeque;
-import io.netty.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -149,7 +149,10 @@ final class Outbox {
         writing = true;
         // The node may have changed by then, and this response is all that keeps its old data in memory.
         Future<?> stalled = channel.eventLoop()
-                .schedule(() -> count(Math.max(currentCost, current.size() + responseBytes)), STALL_MS, TimeUnit.MILLISECONDS);
+                .schedule(
+                        () -> count(Math.max(currentCost, current.size() + responseBytes)),
+                        STALL_MS,
+                        TimeUnit.MILLISECONDS);
         written.addListener(done -> {
             stalled.cancel(false);
             writing = false;

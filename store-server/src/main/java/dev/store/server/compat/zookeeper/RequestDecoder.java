@@ -1,10 +1,10 @@
 package dev.store.server.compat.zookeeper;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.znode.ZnodeError;
 import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeIdentity;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeTxn;
 import io.netty.buffer.ByteBuf;
@@ -75,14 +75,14 @@ final class RequestDecoder {
     private static ZnodeOp.Builder create(ZnodeOp.Builder op, JuteReader in, OpCode code) {
         int flags = in.readInt();
         long ttlMs = code == OpCode.CREATE_TTL ? in.readLong() : -1;
-        ZnodeMode mode =
+        ZnodeType mode =
                 switch (flags) {
-                    case 1, 3 -> ZnodeMode.ZNODE_MODE_EPHEMERAL;
-                    case 4 -> ZnodeMode.ZNODE_MODE_CONTAINER;
-                    case 5, 6 -> ZnodeMode.ZNODE_MODE_TTL;
-                    default -> ZnodeMode.ZNODE_MODE_PERSISTENT;
+                    case 1, 3 -> ZnodeType.ZNODE_TYPE_EPHEMERAL;
+                    case 4 -> ZnodeType.ZNODE_TYPE_CONTAINER;
+                    case 5, 6 -> ZnodeType.ZNODE_TYPE_TTL;
+                    default -> ZnodeType.ZNODE_TYPE_PERSISTENT;
                 };
-        boolean validTtl = mode == ZnodeMode.ZNODE_MODE_TTL ? ttlMs > 0 && ttlMs <= MAX_TTL_MS : ttlMs < 0;
+        boolean validTtl = mode == ZnodeType.ZNODE_TYPE_TTL ? ttlMs > 0 && ttlMs <= MAX_TTL_MS : ttlMs < 0;
         if (flags < 0 || flags > 6 || !validTtl) {
             op.setError(ZnodeError.BAD_ARGUMENTS.code());
         }

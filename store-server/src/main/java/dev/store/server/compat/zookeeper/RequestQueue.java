@@ -95,7 +95,7 @@ final class RequestQueue {
     private void serve(Request request) {
         // The client cannot ping while its socket is not read.
         connection.touch();
-        Session session = connection.attachment().session();
+        Session session = connection.holder().session();
         if (client.isRevoked()) {
             connection.lost("the credential is no longer valid");
         } else if (!session.isStored() && request.op() != OpCode.CLOSE_SESSION && client.mayOpenSession()) {
@@ -149,7 +149,7 @@ final class RequestQueue {
     private void read(Request request) {
         shared.tree().serve((nodes, watches) -> {
             try {
-                ByteString body = new TreeReader(nodes, watches, connection.attachment(), client).read(request.body());
+                ByteString body = new TreeReader(nodes, watches, connection.holder(), client).read(request.body());
                 respond(ZnodeError.OK, body);
             } catch (ZnodeException e) {
                 respond(e.error(), ByteString.EMPTY);
@@ -258,7 +258,7 @@ final class RequestQueue {
     private void respond(ZnodeError error, ByteString body) {
         // Until setWatches is served, a client must keep the zxid of its previous connection.
         boolean hasZxid =
-                connection.attachment().session().isStored() && queue.element().op() != OpCode.AUTH;
+                connection.holder().session().isStored() && queue.element().op() != OpCode.AUTH;
         respond(hasZxid ? shared.tree().zxid() : 0, error, body);
     }
 

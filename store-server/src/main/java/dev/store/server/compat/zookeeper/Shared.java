@@ -1,13 +1,15 @@
 package dev.store.server.compat.zookeeper;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.grpc.GrpcPort;
+import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.module.ServerContext;
 
 /** The parts of the adapter that all its connections share. */
 record Shared(
         ServerContext context,
-        GrpcPort limits,
+        Sockets sockets,
+        OpenCalls calls,
         ZnodeTree tree,
         ZnodeStore store,
         ServicePaths services,
@@ -24,15 +26,15 @@ record Shared(
     /** Counts a watch against the member's memory and the namespace's quota, and returns the action that releases it. */
     Runnable admitWatch(String path) {
         int bytes = WATCH_BYTES + path.length();
-        limits.calls().reserveSubscription(bytes);
+        calls.reserveSubscription(bytes);
         try {
             Runnable quota = context.quotas().watch(namespace());
             return () -> {
                 quota.run();
-                limits.calls().releaseSubscription(bytes);
+                calls.releaseSubscription(bytes);
             };
         } catch (StoreException e) {
-            limits.calls().releaseSubscription(bytes);
+            calls.releaseSubscription(bytes);
             throw e;
         }
     }

@@ -1,7 +1,5 @@
 package dev.store.server.compat.zookeeper;
 
-import java.util.HashMap;
-import java.util.Map;
 import static dev.store.raft.keyspace.znode.ZnodeException.require;
 
 import com.google.protobuf.ByteString;
@@ -11,10 +9,12 @@ import dev.store.raft.keyspace.znode.ZnodeError;
 import dev.store.raft.keyspace.znode.ZnodeException;
 import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.v1.ZnodeAcl;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Serves one read or watch request, while the monitor of the {@link ZnodeTree} is held. */
-record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Attachment connection, ClientIdentity client) {
+record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection, ClientIdentity client) {
     /** Bounds the response to a multi of reads. Java clients accept only 1 MiB by default. */
     private static final int MULTI_READ_BYTES = 16 << 20;
 

@@ -3,10 +3,8 @@ package dev.store.server.compat.zookeeper;
 import dev.store.api.v1.ZnodeAclEntry;
 import dev.store.api.v1.ZnodeInfo;
 import dev.store.api.v1.ZnodeStatus;
-import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.znode.Znode;
 import dev.store.raft.v1.ZnodeAcl;
-import dev.store.raft.v1.ZnodeMode;
 import dev.store.raft.v1.ZnodeStat;
 
 /** Converts nodes of the tree to the messages of {@code store.v1}. */
@@ -22,7 +20,7 @@ final class ZnodeMessages {
     static ZnodeInfo.Builder summary(String path, Znode node) {
         return ZnodeInfo.newBuilder()
                 .setPath(path)
-                .setType(type(node.value().getMode()))
+                .setType(node.value().getMode())
                 .setTtlMs(node.value().getTtlMs())
                 .setStat(status(node.stat()));
     }
@@ -40,16 +38,6 @@ final class ZnodeMessages {
                     .setPermissions(entry.getPermissions()));
         }
         return message;
-    }
-
-    private static ZnodeType type(ZnodeMode mode) {
-        return switch (mode) {
-            case ZNODE_MODE_PERSISTENT -> ZnodeType.ZNODE_TYPE_PERSISTENT;
-            case ZNODE_MODE_EPHEMERAL -> ZnodeType.ZNODE_TYPE_EPHEMERAL;
-            case ZNODE_MODE_CONTAINER -> ZnodeType.ZNODE_TYPE_CONTAINER;
-            case ZNODE_MODE_TTL -> ZnodeType.ZNODE_TYPE_TTL;
-            case UNRECOGNIZED -> ZnodeType.ZNODE_TYPE_UNSPECIFIED;
-        };
     }
 
     private static ZnodeStatus.Builder status(ZnodeStat stat) {

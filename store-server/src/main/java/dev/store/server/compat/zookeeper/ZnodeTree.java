@@ -50,7 +50,7 @@ final class ZnodeTree implements RecordView {
 
     /** The connection of each session that is attached to this member. */
     @GuardedBy("this")
-    private final Map<Long, Attachment> attached = new HashMap<>();
+    private final Map<Long, Holder> attached = new HashMap<>();
 
     @GuardedBy("this")
     private Znodes nodes = new Znodes();
@@ -75,7 +75,7 @@ final class ZnodeTree implements RecordView {
      *
      * @param detached closes the connection, with the reason; it runs on the view thread and must only hand that work over
      */
-    record Attachment(Session session, WatchTable.Watcher watcher, Consumer<String> detached) {}
+    record Holder(Session session, WatchTable.Watcher watcher, Consumer<String> detached) {}
 
     ZnodeTree(String namespace) {
         this.namespace = namespace;
@@ -116,7 +116,7 @@ final class ZnodeTree implements RecordView {
     }
 
     /** Registers a connection. Returns false if its session has ended or moved again. */
-    synchronized boolean attach(Attachment connection) {
+    synchronized boolean attach(Holder connection) {
         StoredSession stored = session(connection.session.id());
         if (stored == null || stored.attachment != connection.session.attachment()) {
             return false;
@@ -126,7 +126,7 @@ final class ZnodeTree implements RecordView {
     }
 
     /** Removes a connection and its watches. */
-    synchronized void detach(Attachment connection) {
+    synchronized void detach(Holder connection) {
         attached.remove(connection.session.id(), connection);
         watches.removeAll(connection.watcher);
     }
@@ -222,7 +222,7 @@ final class ZnodeTree implements RecordView {
             SessionRecord value = ZnodeKeys.parse(SessionRecord.parser(), stored);
             sessions.put(id, new StoredSession(value, stored.version(), stored.createRevision()));
         }
-        Attachment outdated = attached.remove(id);
+        Holder outdated = attached.remove(id);
         if (outdated != null) {
             outdated.detached.accept(stored == null ? "the session has ended" : "the session has moved");
         }

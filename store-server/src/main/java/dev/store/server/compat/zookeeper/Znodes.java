@@ -5,8 +5,6 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.znode.Znode;
 import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.v1.ZnodeAcl;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -135,10 +133,10 @@ final class Znodes {
         }
         heldBytes += bytes(path, node);
         switch (node.value().getMode()) {
-            case ZNODE_MODE_EPHEMERAL ->
+            case ZNODE_TYPE_EPHEMERAL ->
                 ephemerals.computeIfAbsent(node.owner(), id -> new HashSet<>(2)).add(path);
-            case ZNODE_MODE_CONTAINER, ZNODE_MODE_TTL -> expirable.add(path);
-            case ZNODE_MODE_PERSISTENT, UNRECOGNIZED -> {}
+            case ZNODE_TYPE_CONTAINER, ZNODE_TYPE_TTL -> expirable.add(path);
+            case ZNODE_TYPE_PERSISTENT, ZNODE_TYPE_UNSPECIFIED, UNRECOGNIZED -> {}
         }
     }
 

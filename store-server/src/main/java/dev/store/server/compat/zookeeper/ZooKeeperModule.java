@@ -64,7 +64,16 @@ public final class ZooKeeperModule implements ServerModule {
         try {
             port = new ZooKeeperPort(
                     settings.listen().get(),
-                    new Shared(context, ports.grpc(), tree, store, services, memory, metrics, new RefusalLog()));
+                    new Shared(
+                            context,
+                            ports.grpc().sockets(),
+                            ports.grpc().calls(),
+                            tree,
+                            store,
+                            services,
+                            memory,
+                            metrics,
+                            new RefusalLog()));
         } catch (IOException e) {
             if (settings.chosen()) {
                 throw e;

@@ -57,7 +57,7 @@ final class ZooKeeperPort implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        Sockets sockets = shared.limits().sockets();
+        Sockets sockets = shared.sockets();
         if (channel.remoteAddress() == null || !sockets.tryOpen()) {
             var unused = channel.close();
             return;

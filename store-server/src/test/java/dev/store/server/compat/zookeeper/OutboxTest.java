@@ -1,16 +1,17 @@
 package dev.store.server.compat.zookeeper;
 
-import java.util.ArrayDeque;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.Queue;
-import io.netty.util.ReferenceCountUtil;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 /** Tests the outbox of a client whose socket accepts a write only when the test says so. */
 class OutboxTest implements Outbox.Owner {

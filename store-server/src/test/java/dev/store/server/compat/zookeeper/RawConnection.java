@@ -1,11 +1,11 @@
 package dev.store.server.compat.zookeeper;
 
-import dev.store.raft.Caller;
-import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.server.core.records.RecordCommand;
-import dev.store.raft.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.core.records.RecordCommand;
 import dev.store.server.testing.TestCluster;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -51,7 +51,8 @@ final class RawConnection implements AutoCloseable {
             if (replica.featureLevel() < FeatureLevel.ZOOKEEPER) {
                 replica.propose(RecordCommand.by(Caller.job("test")).build()).join();
             }
-            return replica.featureLevel() >= FeatureLevel.ZOOKEEPER && replica.info().leader() != null;
+            return replica.featureLevel() >= FeatureLevel.ZOOKEEPER
+                    && replica.info().leader() != null;
         });
         return new RawConnection(new Socket(InetAddress.getLoopbackAddress(), node.zooKeeperPort()));
     }

@@ -272,7 +272,9 @@ class ZooKeeperAccessTest {
     }
 
     private static void awaitAuditOf(String path) {
-        TestCluster.await("the line", () -> audit.toFile().exists() && contentOf(audit.toFile()).contains(path));
+        TestCluster.await(
+                "the line",
+                () -> audit.toFile().exists() && contentOf(audit.toFile()).contains(path));
     }
 
     @Test

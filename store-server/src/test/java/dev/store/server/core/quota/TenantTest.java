@@ -35,7 +35,9 @@ class TenantTest {
     void writesAreCountedPerSecond() {
         WriteRateLimiter rate = new WriteRateLimiter(0);
 
-        assertThat(rate.tryAcquire(3, 2, 0)).as("a refused batch takes no permits").isPositive();
+        assertThat(rate.tryAcquire(3, 2, 0))
+                .as("a refused batch takes no permits")
+                .isPositive();
         assertThat(rate.tryAcquire(1, 2, 0)).isZero();
         assertThat(rate.tryAcquire(1, 2, 1)).isZero();
         assertThat(rate.tryAcquire(1, 2, 400_000_000)).isEqualTo(600);
