@@ -75,6 +75,11 @@ public final class ZnodeOps {
         return switch (random.nextInt(40)) {
             case 0 -> resume(session, PASSWORD_HASH);
             case 1 -> close(session, attachment);
+            case 3 ->
+                command(ZnodeCommand.newBuilder()
+                        .setSessionId(session)
+                        .setAttachment(attachment)
+                        .setAbandon(true));
             case 2 -> writes(session, attachment - 1, randomTxn(random));
             default -> writes(session, attachment, randomTxn(random), randomTxn(random));
         };

@@ -50,6 +50,13 @@ final class ZnodeCommands {
                 requireAttached();
                 batch.leaseCommands().revoke(sessionId, scope.namespace(), command.getPrincipal());
             }
+            case ABANDON -> {
+                requireAttached();
+                putSession(ZnodeKeys.parse(SessionRecord.parser(), session()).toBuilder()
+                        .clearPasswordHash()
+                        .build()
+                        .toByteString());
+            }
             case WRITES -> write(znode.getWrites(), new ZnodePermissions(granted, scope.namespace()), result);
             case ACTION_NOT_SET -> throw Requests.invalid("znode command: no action (expected: one)");
         }

@@ -66,7 +66,7 @@ public record ZnodePermissions(PermissionSet granted, String namespace) {
         }
     }
 
-    /** Fails unless the caller may send a command. The password or the attachment authorizes resuming and closing. */
+    /** Fails unless the caller may send a command. The password or the attachment authorizes the other actions. */
     public void require(ZnodeCommand command) {
         if (command.hasOpen()) {
             requireSession();

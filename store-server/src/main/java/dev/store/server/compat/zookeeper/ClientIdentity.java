@@ -143,6 +143,11 @@ final class ClientIdentity {
         }
     }
 
+    /** Whether the client has presented a token, valid or not. */
+    boolean hasToken() {
+        return headers.containsKey(Authorizer.AUTHORIZATION);
+    }
+
     /** Whether access control is enforced and the caller's token or certificate is no longer valid. */
     boolean isRevoked() {
         return isEnforced() && !authorizer.isValid(caller);

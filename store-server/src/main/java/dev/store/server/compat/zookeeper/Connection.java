@@ -226,8 +226,10 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
 
     @Override
     public boolean mayReceive(WatchEvent event) {
-        if (client.isRevoked()) {
-            lost("the credential is no longer valid");
+        // Skipping the event would leave the client waiting for ever. After a reconnect, it asks for what it has
+        // missed.
+        if (client.isRevoked() || !client.maySee(event.watched())) {
+            fail(new StoreException(ErrorCode.PERMISSION_DENIED, "the caller may no longer watch " + event.watched()));
             return false;
         }
         return client.maySee(event.path()) && client.isAllowed(event.path(), event.acl(), ZnodeAcls.READ);

@@ -26,6 +26,8 @@ final class FourLetterWords extends SimpleChannelInboundHandler<String> {
     private static final String VERSION = "3.9.5-store";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
+    private static final String DENIED =
+            " is not executed because it needs a client certificate whose user may read the cluster.\n";
     private static final RequiredPermission READ_STATUS =
             RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ);
 
@@ -63,8 +65,8 @@ final class FourLetterWords extends SimpleChannelInboundHandler<String> {
             case "isro" -> serving ? "rw" : "null";
             case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\n";
             case "srvr", "stat" -> serving ? server(word.equals("stat"), mode, trusted) : NOT_SERVING;
-            case "mntr" -> !trusted ? refused : serving ? monitor(mode, info) : NOT_SERVING;
-            case "conf" -> !trusted ? refused : serving ? configuration(channel) : NOT_SERVING;
+            case "mntr" -> !trusted ? word + DENIED : serving ? monitor(mode, info) : NOT_SERVING;
+            case "conf" -> !trusted ? word + DENIED : serving ? configuration(channel) : NOT_SERVING;
             default -> refused;
         };
     }

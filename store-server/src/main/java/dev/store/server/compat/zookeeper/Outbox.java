@@ -181,7 +181,8 @@ final class Outbox {
     /** Moves to the next frame; false if there is none. */
     private boolean next() {
         count(0);
-        for (Object frame = queue.poll(); frame != null; frame = queue.poll()) {
+        // The owner can close the connection for an event, and no later frame may be sent then.
+        for (Object frame = queue.poll(); frame != null && channel.isActive(); frame = queue.poll()) {
             if (frame instanceof WatchEvent event) {
                 memory.add(-cost(event));
                 if (owner.mayReceive(event)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.v1.ZnodeTxn;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A decoded request of a ZooKeeper client.
@@ -61,8 +62,10 @@ record Request(int xid, OpCode op, Body body, long memoryBytes) {
             multi.reads.forEach(read -> check(read, permissions));
         } else if (body instanceof Read read) {
             check(read, permissions);
-        } else if (body instanceof SetWatches) {
-            permissions.requireSession();
+        } else if (body instanceof SetWatches watches) {
+            Stream.of(watches.data, watches.exist, watches.child, watches.persistent, watches.recursive)
+                    .flatMap(List::stream)
+                    .forEach(permissions::requireStat);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.znode.ZnodeError;
 import dev.store.raft.keyspace.znode.ZnodeException;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
+import dev.store.raft.v1.ZnodeResult;
 import dev.store.raft.v1.ZnodeTxnResult;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
@@ -152,12 +153,12 @@ final class RequestQueue {
                 ByteString body = new TreeReader(nodes, watches, connection.holder(), client).read(request.body());
                 respond(ZnodeError.OK, body);
             } catch (ZnodeException e) {
+                if (e.error() == ZnodeError.NO_AUTH && request.body() instanceof Request.Read read) {
+                    logAclDenial(request, read.path());
+                }
                 respond(e.error(), ByteString.EMPTY);
             } catch (StoreException e) {
-                // Clients ignore the result of setWatches, and would silently lack watches.
-                if (request.body() instanceof Request.SetWatches) {
-                    throw e;
-                }
+                disconnectIfSettingWatches(e);
                 refuse(ZnodeError.QUOTA_EXCEEDED, "refused a watch", e.getMessage());
             }
         });
@@ -206,9 +207,17 @@ final class RequestQueue {
 
     private void written(ZnodeTxnResult result) {
         Request request = queue.element();
+        if (result.getError() == ZnodeError.NO_AUTH.code() && request.body() instanceof Request.Write write) {
+            logAclDenial(request, write.txn().getOps(result.getOpsCount()).getZnode());
+        }
         long zxid = Math.min(result.getRevision(), shared.tree().zxid());
         outbox.holdEventsAfter(zxid);
         respond(zxid, WriteResponses.error(request, result), WriteResponses.body(request, result));
+    }
+
+    private void logAclDenial(Request request, String path) {
+        String reason = request.op().title() + " of " + path + " is not allowed by the ACL of the node or its parent";
+        shared.refusals().log("denied a request by an ACL", client.caller(), reason);
     }
 
     /** Serves the first request again after a pause, if it was refused only because of the load. */
@@ -224,7 +233,18 @@ final class RequestQueue {
         if (failure.code() != ErrorCode.PERMISSION_DENIED) {
             throw failure;
         }
-        refuse(ZnodeError.NO_AUTH, "denied a request", failure.getMessage());
+        disconnectIfSettingWatches(failure);
+        String hint = client.caller().principal().isEmpty()
+                ? "; authenticate with a client certificate, or with the digest " + ClientIdentity.TOKEN_USER + "TOKEN"
+                : "";
+        refuse(ZnodeError.NO_AUTH, "denied a request", failure.getMessage() + hint);
+    }
+
+    /** Clients ignore the result of setWatches, and would silently lack watches. */
+    private void disconnectIfSettingWatches(StoreException refusal) {
+        if (queue.element().body() instanceof Request.SetWatches) {
+            throw refusal;
+        }
     }
 
     /** A client gives up for good after this error, so any other failure only closes the connection. */
@@ -232,8 +252,20 @@ final class RequestQueue {
         if (failure.code() != ErrorCode.UNAUTHENTICATED) {
             throw failure;
         }
-        refuse(ZnodeError.AUTH_FAILED, "refused a credential", failure.getMessage());
-        connection.finish();
+        Session session = connection.holder().session();
+        // Some clients reconnect for ever with a revoked token. Each handshake would renew the session, and so keep its
+        // locks.
+        boolean abandon = session.isStored() && client.hasToken();
+        connection.beginClosing();
+        connection.after(
+                abandon
+                        ? shared.store()
+                                .commit(client.caller(), session.command().setAbandon(true))
+                        : CompletableFuture.completedFuture(ZnodeResult.getDefaultInstance()),
+                done -> {
+                    refuse(ZnodeError.AUTH_FAILED, "refused a credential", failure.getMessage());
+                    connection.finish();
+                });
     }
 
     private <T> void await(CompletableFuture<T> future, Consumer<T> success, Consumer<StoreException> failure) {

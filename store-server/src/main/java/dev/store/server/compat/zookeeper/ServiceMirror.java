@@ -206,9 +206,7 @@ final class ServiceMirror implements ServiceDirectory.ChangeListener, AutoClosea
         } else {
             skipped.put(service, diff.skipped().size());
         }
-        if (!diff.skipped().isEmpty()) {
-            refusals.log("skipped a service instance", job, diff.skipped().get(0));
-        }
+        diff.skipped().forEach(reason -> refusals.log("skipped a service instance", job, reason));
         return diff.writes();
     }
 

@@ -8,10 +8,11 @@ import java.util.List;
 /**
  * A watch event, which all its receivers share.
  *
+ * @param watched the path of the watch, which for a recursive watch can be an ancestor
  * @param acl the stored ACL of the node, which a receiver must be allowed to read
  * @param frame the serialized event
  */
-record WatchEvent(String path, long zxid, List<ZnodeAcl> acl, ByteString frame) {
+record WatchEvent(String watched, String path, long zxid, List<ZnodeAcl> acl, ByteString frame) {
     private static final int XID = -1;
     private static final int SYNC_CONNECTED = 3;
 
@@ -34,6 +35,12 @@ record WatchEvent(String path, long zxid, List<ZnodeAcl> acl, ByteString frame) 
     static WatchEvent of(Type type, String path, long zxid, List<ZnodeAcl> acl) {
         JuteWriter body =
                 new JuteWriter().writeInt(type.code).writeInt(SYNC_CONNECTED).writeString(path);
-        return new WatchEvent(path, zxid, acl, JuteWriter.response(XID, zxid, ZnodeError.OK, body.toByteString()));
+        return new WatchEvent(
+                path, path, zxid, acl, JuteWriter.response(XID, zxid, ZnodeError.OK, body.toByteString()));
+    }
+
+    /** The same event, for a watch on an ancestor. */
+    WatchEvent forWatchOn(String ancestor) {
+        return new WatchEvent(ancestor, path, zxid, acl, frame);
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.compat.zookeeper;
 
+import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.v1.ZnodeAcl;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class WatchTable {
         private final Map<String, Watch> watches = new HashMap<>();
 
         /** A connection gets an event once, however many of its watches match. */
-        private @Nullable WatchEvent last;
+        private @Nullable ByteString lastFrame;
 
         /** @param admission counts a watch on a path against the limits or throws, and returns the action that releases it */
         Watcher(Consumer<WatchEvent> receiver, Function<String, Runnable> admission) {
@@ -43,8 +44,8 @@ final class WatchTable {
 
         @SuppressWarnings("ReferenceEquality") // A multi can cause equal events.
         void send(WatchEvent event) {
-            if (event != last) {
-                last = event;
+            if (event.frame() != lastFrame) {
+                lastFrame = event.frame();
                 receiver.accept(event);
             }
         }
@@ -122,11 +123,11 @@ final class WatchTable {
             return;
         }
         WatchEvent event = WatchEvent.of(type, path, zxid, acl);
-        above.forEach(watch -> watch.watcher.send(event));
         for (Watch watch : direct) {
             watch.watcher.send(event);
             remove(watch, type.triggers & (DATA | CHILDREN));
         }
+        above.forEach(watch -> watch.watcher.send(event.forWatchOn(watch.path)));
     }
 
     private List<Watch> matching(String path, int kinds, List<Watch> into) {

@@ -41,6 +41,8 @@ import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
+import org.apache.zookeeper.proto.SetWatches;
+import org.apache.zookeeper.proto.WatcherEvent;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -155,10 +157,11 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void aRevokedTokenGetsNoFurtherEventAndCannotAuthenticateAgain() throws Exception {
+    void aRevokedTokenGetsNoFurtherEventAndLosesItsSession() throws Exception {
         permissions.token("brief", "shop");
         try (RawConnection raw = RawConnection.to(node);
-                RawConnection next = RawConnection.to(node)) {
+                RawConnection next = RawConnection.to(node);
+                RawConnection last = RawConnection.to(node)) {
             ConnectResponse session = raw.open(LONG_MS);
             authenticate(raw, "brief");
             raw.call(ZooDefs.OpCode.exists, new ExistsRequest("/teams/shop/later", true));
@@ -170,6 +173,37 @@ class ZooKeeperAccessTest {
             next.resume(session);
             assertThat(authenticate(next, "brief")).isEqualTo(ZnodeError.AUTH_FAILED.code());
             next.awaitClose();
+            assertThat(last.resume(session).getTimeOut())
+                    .as("a further handshake cannot renew the session")
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aWatchWhosePermissionIsLostClosesItsConnectionAndTriggersWhenItIsBack() throws Exception {
+        permissions.token("moody", "shop");
+        String path = "/teams/shop/awaited";
+        SetWatches watches = new SetWatches(0, List.of(), List.of(path), List.of());
+        try (RawConnection first = RawConnection.to(node);
+                RawConnection denied = RawConnection.to(node);
+                RawConnection allowed = RawConnection.to(node)) {
+            ConnectResponse session = first.open(LONG_MS);
+            authenticate(first, "moody");
+            first.call(ZooDefs.OpCode.exists, new ExistsRequest(path, true));
+
+            permissions.token("moody");
+            root.create(path, "");
+
+            assertThatThrownBy(first::receive).isInstanceOf(EOFException.class);
+            denied.resume(session);
+            authenticate(denied, "moody");
+            assertThatThrownBy(() -> denied.call(ZooDefs.OpCode.setWatches, watches))
+                    .isInstanceOf(EOFException.class);
+            permissions.token("moody", "shop");
+            allowed.resume(session);
+            authenticate(allowed, "moody");
+            allowed.call(ZooDefs.OpCode.setWatches, watches);
+            assertThat(allowed.body(new WatcherEvent()).getPath()).isEqualTo(path);
         }
     }
 
