@@ -100,8 +100,7 @@ final class RequestQueue {
         if (client.isRevoked()) {
             connection.lost("the credential is no longer valid");
         } else if (!session.isStored() && request.op() != OpCode.CLOSE_SESSION && client.mayOpenSession()) {
-            waiting = true;
-            connection.store(session, () -> waiting = false);
+            store(session, () -> {});
         } else if (!authorized && !client.passes(check(request))) {
             await(client.authorize(request.op().method(), check(request)), done -> authorized = true, this::denied);
         } else if (request.body() instanceof Request.Write write && write.ops().isEmpty()) {
@@ -110,7 +109,7 @@ final class RequestQueue {
         } else if (request.body() instanceof Request.Write) {
             write(session);
         } else if (request.body() instanceof Request.Auth auth) {
-            await(client.authenticate(auth), done -> respond(ZnodeError.OK, ByteString.EMPTY), this::authFailed);
+            await(client.authenticate(auth), done -> authenticated(session), this::authFailed);
         } else {
             serveOther(request, session);
         }
@@ -121,6 +120,23 @@ final class RequestQueue {
             request.check(permissions);
             shared.services().check(request, permissions);
         };
+    }
+
+    private void store(Session session, Runnable then) {
+        waiting = true;
+        connection.store(session, () -> {
+            waiting = false;
+            then.run();
+        });
+    }
+
+    /** A client that is told of its authentication must be able to resume its session. */
+    private void authenticated(Session session) {
+        if (!session.isStored() && client.mayOpenSession()) {
+            store(session, () -> respond(ZnodeError.OK, ByteString.EMPTY));
+        } else {
+            respond(ZnodeError.OK, ByteString.EMPTY);
+        }
     }
 
     private void serveOther(Request request, Session session) {

@@ -151,8 +151,8 @@ class ZooKeeperAccessTest {
             assertThat(node.server().replica().lease(session)).isEmpty();
 
             assertThat(authenticate(raw, "shop")).isZero();
-            assertThat(raw.call(ZooDefs.OpCode.exists, exists).getErr()).isZero();
             assertThat(node.server().replica().lease(session)).isPresent();
+            assertThat(raw.call(ZooDefs.OpCode.exists, exists).getErr()).isZero();
         }
     }
 
