@@ -61,7 +61,7 @@ public final class PairedComparison {
         LocalCluster.prepare(home);
         Summary.Options options =
                 new Summary.Options(home, List.of(SystemUnderTest.STORE_ETCD), List.of(), 1, warmUp, RUN_LENGTH, false);
-        return new Trial(options, SystemUnderTest.STORE_ETCD, progress);
+        return new Trial(options, SystemUnderTest.STORE_ETCD, Scenario.KEYS, progress);
     }
 
     private List<List<String>> measure(String workload, List<Trial> trials) {

@@ -124,6 +124,9 @@ public enum Scenario {
         }
     };
 
+    /** The usual number of distinct keys. */
+    static final int KEYS = 100_000;
+
     /** The time that a new cluster gets to finish its start before the first put. */
     private static final Duration AFTER_READY = Duration.ofSeconds(10);
 
@@ -133,7 +136,7 @@ public enum Scenario {
 
     /** Returns the number of distinct keys. */
     int keys() {
-        return 100_000;
+        return KEYS;
     }
 
     private static void recordPuts(Trial trial, String clients, Measurement puts) {
