@@ -26,7 +26,8 @@ class ReleasedLogTest {
                 "released-log.gz",
                 "released-log-c3596341.gz",
                 "released-log-6bd8500a.gz",
-                "released-log-level-7.gz"
+                "released-log-level-7.gz",
+                "released-log-level-10.gz"
             })
     void everyEntryOfAReleasedLogIsAppliedToTheSameState(String log) throws IOException {
         TestKeyspace test = new TestKeyspace(new MemoryStore());

@@ -32,8 +32,7 @@ class ReleaseRecorder {
     void recordsTheDataAndOutputOfThisBuild() throws Exception {
         Release release = new Release(Release.shared(System.getProperty("release")));
         Files.createDirectories(release.directory());
-        ZooKeeperRecords znodes = new ZooKeeperRecords(release);
-        Map<String, String> settings = znodes.settings(ProductionRecords.SETTINGS);
+        Map<String, String> settings = ZooKeeperRecords.settings(ProductionRecords.SETTINGS);
         settings.putAll(Map.of("snapshot.log-bytes", "1MiB", "history.keep-time", "1d"));
         try (Cluster cluster = Cluster.start(1, settings)) {
             Node node = cluster.leader();
@@ -43,7 +42,7 @@ class ReleaseRecorder {
             new AdapterRecords(release, node).record();
             OwnedLeases.record(release, Release.inProcess(directory, node), node);
             ProductionRecords.record(release, Release.inProcess(directory, node));
-            znodes.record();
+            new ZooKeeperRecords(release, node).record();
             record(release, store, "reads.txt");
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());

@@ -41,8 +41,7 @@ class ReleasedIT {
     @ParameterizedTest
     @MethodSource(ALL)
     void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
-        ZooKeeperRecords znodes = new ZooKeeperRecords(release);
-        try (Cluster cluster = Cluster.create(1, znodes.settings(ProductionRecords.SETTINGS))) {
+        try (Cluster cluster = Cluster.create(1, ZooKeeperRecords.settings(ProductionRecords.SETTINGS))) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
             node.start();
@@ -52,7 +51,7 @@ class ReleasedIT {
             requireResponses(release, node, "reads.txt", JsonCompatibility::missingContent);
             requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
-            znodes.check(false);
+            new ZooKeeperRecords(release, node).check(false);
             store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
             assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
             if (Files.exists(release.contexts())) {
@@ -85,8 +84,7 @@ class ReleasedIT {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node node = restored.newJoiner("r1");
             node.set("cluster.join", "false");
-            ZooKeeperRecords znodes = new ZooKeeperRecords(release);
-            znodes.settings(ProductionRecords.SETTINGS).forEach(node::set);
+            ZooKeeperRecords.settings(ProductionRecords.SETTINGS).forEach(node::set);
             InProcessCommand store = Release.inProcess(directory, node);
             StoreCommand.Result made = Release.command(directory, node)
                     .run(
@@ -108,7 +106,7 @@ class ReleasedIT {
                             .isEmpty();
                 }
             }
-            znodes.check(true);
+            new ZooKeeperRecords(release, node).check(true);
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
             }

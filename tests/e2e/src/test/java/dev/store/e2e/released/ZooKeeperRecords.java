@@ -3,7 +3,7 @@ package dev.store.e2e.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.harness.Ports;
+import dev.store.harness.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,20 +27,20 @@ final class ZooKeeperRecords {
     private static final int TIMEOUT_MS = 3_600_000;
     private static final byte[] DIGEST = "alice:password".getBytes(StandardCharsets.UTF_8);
 
-    private final String address = "127.0.0.1:" + Ports.free();
+    private final String address;
 
     /** The id and password of the session, and then one line for each node. */
     private final Path file;
 
-    ZooKeeperRecords(Release release) {
+    ZooKeeperRecords(Release release, Node node) {
+        address = node.zookeeperEndpoint();
         file = release.directory().resolve("znodes.txt");
     }
 
     /** Adds the settings of a node that records or opens the fixture. */
-    Map<String, String> settings(Map<String, String> others) {
+    static Map<String, String> settings(Map<String, String> others) {
         Map<String, String> settings = new HashMap<>(others);
-        settings.putAll(Map.of(
-                "zookeeper.listen", address, "zookeeper.namespace", "tree", "zookeeper.max-session-timeout", "1h"));
+        settings.putAll(Map.of("zookeeper.namespace", "tree", "zookeeper.max-session-timeout", "1h"));
         return settings;
     }
 
