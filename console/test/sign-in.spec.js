@@ -90,7 +90,7 @@ test("a reader signs in by token, starts in their namespace, and is offered only
     await signInWithToken(page, ` ${await tokenFor(namespace)} `);
 
     const navigation = page.getByRole("navigation", { name: "Main" });
-    await expect(navigation.getByRole("link")).toHaveText(["Overview", "Keys", "Events", "Access"]);
+    await expect(navigation.getByRole("link")).toHaveText(["Overview", "Keys", "ZooKeeper", "Events", "Access"]);
     await expect(page.getByRole("combobox", { name: "Namespace" })).toHaveValue(namespace);
     await expect(page.getByRole("table", { name: "Members" })).toBeVisible();
     await expect(heading(page, "Nothing has changed recently")).toBeVisible();
