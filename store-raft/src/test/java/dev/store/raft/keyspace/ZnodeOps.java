@@ -20,7 +20,7 @@ public final class ZnodeOps {
 
     private ZnodeOps() {}
 
-    static Command open(long session) {
+    public static Command open(long session) {
         return command(ZnodeCommand.newBuilder()
                 .setSessionId(session)
                 .setOpen(SessionRecord.newBuilder()

@@ -15,11 +15,13 @@ import dev.store.api.v1.Delete;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.api.v1.ZnodeType;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Commands;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.raft.keyspace.ZnodeOps;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
@@ -30,6 +32,9 @@ import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LogBatch;
 import dev.store.raft.v1.RenewLeases;
+import dev.store.raft.v1.ZnodeOp;
+import dev.store.raft.v1.ZnodeResult;
+import dev.store.raft.v1.ZnodeTxn;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -133,8 +138,35 @@ public final class SmallHeap implements AutoCloseable {
                 expect(1, apply(expire).getLeases().getLeaseIdsCount());
                 expect(0, apply(delete("large/")).getDelete().getDeleted());
             }
+            case ZNODE -> znodes();
             case KIND_NOT_SET -> throw new IllegalArgumentException("kind: none");
         }
+    }
+
+    /** One multi deletes more data than fits into the heap. */
+    private void znodes() {
+        // Other kinds may have left the maximum number of leases.
+        long session = 1;
+        apply(revoke(session));
+        expect(1, applyZnode(ZnodeOps.open(session)).getAttachment());
+        ZnodeTxn.Builder deletions = ZnodeTxn.newBuilder();
+        for (int i = 0; i < VALUES; i++) {
+            byte[] data = new byte[Limits.ZOOKEEPER_REQUEST_BYTES];
+            random.nextBytes(data);
+            ZnodeOp.Builder create = ZnodeOps.creation("/" + i, ZnodeType.ZNODE_TYPE_EPHEMERAL);
+            applyZnode(ZnodeOps.writes(session, 1, ZnodeOps.txn(create.setData(ByteString.copyFrom(data)))));
+            deletions.addOps(ZnodeOps.op(ZnodeOp.Type.TYPE_DELETE, "/" + i));
+        }
+        expect(
+                VALUES,
+                applyZnode(ZnodeOps.writes(session, 1, deletions.build()))
+                        .getTxns(0)
+                        .getOpsCount());
+        expect(1, apply(revoke(session)).getRevokeLease().getDeleted());
+    }
+
+    private ZnodeResult applyZnode(Command command) {
+        return apply(command).getZnode();
     }
 
     private void deletions() {
