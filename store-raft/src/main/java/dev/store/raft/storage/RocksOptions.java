@@ -7,6 +7,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
@@ -27,11 +28,18 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final int BLOCK_BYTES = 16 << 10;
 
+    /**
+     * The smallest shard of the block cache. RocksDB's default is 512 KiB, and a Bloom filter that does not fit into its shard is
+     * read from its file for every lookup.
+     */
+    private static final long CACHE_SHARD_BYTES = 16 << 20;
+
     private final StorageOptions sizes;
     private final Consumer<StorageException> onBackgroundError;
     private final Cache cache;
     private final WriteBufferManager buffers;
     private final BloomFilter filter = new BloomFilter(10);
+    private final CompressionOptions fastCompression = new CompressionOptions().setLevel(1);
     private final DBOptions database;
     private final ColumnFamilyOptions rows;
     private final ColumnFamilyOptions log;
@@ -39,7 +47,8 @@ final class RocksOptions implements AutoCloseable {
     RocksOptions(StorageOptions sizes, Consumer<StorageException> onBackgroundError) {
         this.sizes = sizes;
         this.onBackgroundError = onBackgroundError;
-        this.cache = new LRUCache(sizes.blockCacheBytes());
+        long shards = Long.highestOneBit(Math.max(1, sizes.blockCacheBytes() / CACHE_SHARD_BYTES));
+        this.cache = new LRUCache(sizes.blockCacheBytes(), Long.numberOfTrailingZeros(shards));
         this.buffers = new WriteBufferManager(sizes.writeBufferBytes() * 3, cache);
         // No listener, logger or comparator in Java: see BackgroundErrors.
         this.database = new DBOptions()
@@ -64,7 +73,9 @@ final class RocksOptions implements AutoCloseable {
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION);
         // All levels use the same compression, or no file could move down a level without being rewritten. Lookups are
         // for keys that exist, so a Bloom filter would only cost memory.
-        this.log = family(table()).setCompressionType(CompressionType.ZSTD_COMPRESSION);
+        this.log = family(table())
+                .setCompressionType(CompressionType.ZSTD_COMPRESSION)
+                .setCompressionOptions(fastCompression);
     }
 
     DBOptions database() {
@@ -111,7 +122,7 @@ final class RocksOptions implements AutoCloseable {
 
     @Override
     public void close() {
-        List.<AbstractImmutableNativeReference>of(database, rows, log, filter, buffers, cache)
+        List.<AbstractImmutableNativeReference>of(database, rows, log, fastCompression, filter, buffers, cache)
                 .forEach(AbstractImmutableNativeReference::close);
     }
 }

@@ -82,6 +82,24 @@ class RocksStoreTest {
     }
 
     @Test
+    void theBloomFilterOfAFileWithManyRowsStaysInMemory() {
+        StorageOptions sizes = new StorageOptions(4 << 20, 64 << 20, 2);
+        try (RocksStore store = RocksStore.open(directory, sizes, problem -> {})) {
+            write(store, writeBatch -> {
+                for (int i = 100_000; i < 600_000; i++) {
+                    writeBatch.put(bytes("a" + i), new byte[0]);
+                }
+            });
+            // Only the filters of level 0 are pinned.
+            store.reclaim(bytes("a"), bytes("b"));
+        }
+        try (RocksStore store = RocksStore.open(directory, sizes, problem -> {})) {
+            assertThat(get(store, "a2")).isNull();
+            assertThat(MemoryOnly.<String>read(() -> get(store, "a5"))).isNull();
+        }
+    }
+
+    @Test
     void equalRowsAreEqualImagesWhereverTheyAreKept() {
         WriteBatchBuffer writeBatch = new WriteBatchBuffer();
         writeBatch.put(bytes("r1"), bytes("v"));
