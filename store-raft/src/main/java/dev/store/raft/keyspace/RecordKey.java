@@ -1,9 +1,11 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -24,24 +26,25 @@ public final class RecordKey {
      * @throws IllegalArgumentException if a part contains a zero byte; requests are validated earlier
      */
     public static ByteString of(RecordKind kind, String... parts) {
-        ByteString.Output key = ByteString.newOutput(64);
-        key.write(kind.letter());
+        byte[] key = {kind.letter()};
         for (String part : parts) {
             if (part.indexOf('\0') >= 0) {
                 throw new IllegalArgumentException("record key: a part contains a zero byte (expected: none)");
             }
             byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
-            key.write(bytes, 0, bytes.length);
-            key.write(0);
+            int start = key.length;
+            key = Arrays.copyOf(key, start + bytes.length + 1);
+            System.arraycopy(bytes, 0, key, start, bytes.length);
         }
-        return key.toByteString();
+        return UnsafeByteOperations.unsafeWrap(key);
     }
 
     /** Appends a number to a key. */
     public static ByteString numbered(ByteString key, long number) {
-        ByteBuffer bytes = ByteBuffer.allocate(8).putLong(number);
-        bytes.flip();
-        return key.concat(ByteString.copyFrom(bytes));
+        byte[] bytes = new byte[key.size() + Long.BYTES];
+        key.copyTo(bytes, 0);
+        ByteBuffer.wrap(bytes).putLong(key.size(), number);
+        return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
     /** The number at the end of a key. */

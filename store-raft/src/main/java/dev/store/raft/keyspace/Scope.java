@@ -33,7 +33,7 @@ public record Scope(String namespace, byte area) {
 
     /** The scoped form of a key. */
     public ByteString key(ByteString key) {
-        return prefix().concat(key);
+        return ScopedKey.of(namespace, area, key);
     }
 
     /** The prefix of all scoped keys in this scope. */

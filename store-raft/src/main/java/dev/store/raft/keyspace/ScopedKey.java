@@ -1,7 +1,9 @@
 package dev.store.raft.keyspace;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Encodes and decodes scoped keys. A scoped key is a key prefixed with its namespace and area, and is the form that the
@@ -25,17 +27,20 @@ public final class ScopedKey {
 
     /** The scoped form of a user's key; an empty namespace means {@value #DEFAULT_NAMESPACE}. */
     public static ByteString of(String namespace, ByteString key) {
-        return prefix(namespace, USER_AREA).concat(key);
+        return of(namespace, USER_AREA, key);
+    }
+
+    static ByteString of(String namespace, byte area, ByteString key) {
+        byte[] name = (namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace).getBytes(StandardCharsets.US_ASCII);
+        byte[] bytes = Arrays.copyOf(name, name.length + 2 + key.size());
+        bytes[name.length + 1] = area;
+        key.copyTo(bytes, name.length + 2);
+        return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
     /** The prefix of all scoped keys in one area of a namespace. */
     public static ByteString prefix(String namespace, byte area) {
-        String name = namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace;
-        byte[] bytes = new byte[name.length() + 2];
-        byte[] ascii = name.getBytes(StandardCharsets.US_ASCII);
-        System.arraycopy(ascii, 0, bytes, 0, ascii.length);
-        bytes[ascii.length + 1] = area;
-        return ByteString.copyFrom(bytes);
+        return of(namespace, area, ByteString.EMPTY);
     }
 
     /** The namespace of a scoped key. */

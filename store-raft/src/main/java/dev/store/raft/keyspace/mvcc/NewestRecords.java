@@ -12,6 +12,7 @@ import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.RowCache;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * updates the cache after each write.
  */
 public final class NewestRecords implements RecordSource {
+    /** Cached for a key that does not exist. The row of a record is never empty. */
+    private static final byte[] ABSENT = {};
+
     private final CurrentRecords stored;
     private final Function<byte[], byte @Nullable []> storedRows;
     private final RowCache cache;
@@ -29,7 +33,7 @@ public final class NewestRecords implements RecordSource {
 
     public NewestRecords(OrderedReader newest, long cacheBytes) {
         this.stored = new CurrentRecords(newest);
-        this.storedRows = newest::get;
+        this.storedRows = key -> Objects.requireNonNullElse(newest.get(key), ABSENT);
         this.cache = new RowCache(cacheBytes);
     }
 
@@ -59,7 +63,7 @@ public final class NewestRecords implements RecordSource {
     @Override
     public @Nullable KeyRecord get(ByteString scopedKey) {
         byte[] found = cache.get(Rows.current(scopedKey), storedRows);
-        return found == null ? null : LoggedChange.decodeRecord(found);
+        return found == null || found.length == 0 ? null : LoggedChange.decodeRecord(found);
     }
 
     @Override
