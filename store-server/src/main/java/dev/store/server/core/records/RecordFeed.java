@@ -16,7 +16,9 @@ import dev.store.raft.watch.WatchSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private final List<RecordView> views;
+    private final Map<RecordKind, List<RecordView>> viewsByKind = new EnumMap<>(RecordKind.class);
     private final RecordMemoryLimit memoryLimit;
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
@@ -85,6 +88,11 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
      */
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
         this.views = List.copyOf(views);
+        for (RecordView view : views) {
+            view.kinds().forEach(kind -> viewsByKind
+                    .computeIfAbsent(kind, same -> new ArrayList<>())
+                    .add(view));
+        }
         this.memoryLimit = new RecordMemoryLimit(this.views);
         this.onFailure = onFailure;
         this.thread = new Thread(this::run, "store-views");
@@ -134,7 +142,10 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
                 return CompletableFuture.failedFuture(stopping());
             }
             waiters.add(waiter);
-            lock.notifyAll();
+            // Otherwise the thread checks the waiters after the change that they wait for.
+            if (reached >= revision) {
+                lock.notifyAll();
+            }
         }
         return waiter.done
                 .orTimeout(Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS)
@@ -306,17 +317,34 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
         for (List<RecordChange> changes : step.revisions) {
             long revision = changes.get(0).revision();
             if (revision > reached) {
-                for (RecordView view : views) {
-                    List<RecordChange> wanted = changes.stream()
-                            .filter(change -> view.kinds().contains(change.kind()))
-                            .toList();
-                    if (!wanted.isEmpty()) {
-                        view.apply(revision, wanted);
-                    }
-                }
+                apply(revision, changes);
             }
         }
         reached = Math.max(reached, step.revision);
+    }
+
+    private void apply(long revision, List<RecordChange> changes) {
+        if (changes.size() == 1) {
+            for (RecordView view : viewsOf(changes.get(0).kind())) {
+                view.apply(revision, changes);
+            }
+            return;
+        }
+        for (RecordView view : views) {
+            List<RecordChange> wanted = new ArrayList<>();
+            for (RecordChange change : changes) {
+                if (viewsOf(change.kind()).contains(view)) {
+                    wanted.add(change);
+                }
+            }
+            if (!wanted.isEmpty()) {
+                view.apply(revision, wanted);
+            }
+        }
+    }
+
+    private List<RecordView> viewsOf(RecordKind kind) {
+        return viewsByKind.getOrDefault(kind, List.of());
     }
 
     private void load() throws InterruptedException {
