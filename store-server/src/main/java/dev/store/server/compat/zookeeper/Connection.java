@@ -142,7 +142,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
                 channel.eventLoop(),
                 System::nanoTime,
                 session.timeoutMs(),
-                () -> shared.store().keepAlive(session.id()),
+                mayLinger -> shared.store().keepAlive(session.id(), mayLinger),
                 this);
         return keeper;
     }

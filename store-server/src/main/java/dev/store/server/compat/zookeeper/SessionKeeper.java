@@ -5,7 +5,6 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ final class SessionKeeper {
 
     private final EventLoop loop;
     private final LongSupplier nanoClock;
-    private final Supplier<CompletableFuture<Boolean>> keepAlive;
+    private final KeepAlive keepAlive;
     private final Listener listener;
     private final long thirdNanos;
 
@@ -54,13 +53,13 @@ final class SessionKeeper {
         void lost(String reason);
     }
 
-    /** @param keepAlive renews the lease, and completes with whether it exists */
-    SessionKeeper(
-            EventLoop loop,
-            LongSupplier nanoClock,
-            int timeoutMs,
-            Supplier<CompletableFuture<Boolean>> keepAlive,
-            Listener listener) {
+    /** Renews the lease, and completes with whether it exists. */
+    interface KeepAlive {
+        /** @param mayLinger whether it may wait briefly, to share a call to the leader with other sessions */
+        CompletableFuture<Boolean> send(boolean mayLinger);
+    }
+
+    SessionKeeper(EventLoop loop, LongSupplier nanoClock, int timeoutMs, KeepAlive keepAlive, Listener listener) {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.keepAlive = keepAlive;
@@ -110,7 +109,9 @@ final class SessionKeeper {
         }
         active = false;
         long sentNanos = nanoClock.getAsLong();
-        var unused = keepAlive.get().whenCompleteAsync((exists, failure) -> done(sentNanos, exists), loop);
+        // Lingering must neither delay a response nor use much of the time until the deadline.
+        boolean mayLinger = sentNanos - confirmedNanos < thirdNanos + SLACK_NANOS / 2 && thirdNanos >= SLACK_NANOS;
+        var unused = keepAlive.send(mayLinger).whenCompleteAsync((exists, failure) -> done(sentNanos, exists), loop);
     }
 
     /** @param exists null if the keepalive failed */

@@ -93,9 +93,11 @@ final class ZnodeStore {
     }
 
     /** Renews a session's lease, and completes with whether it still exists. */
-    CompletableFuture<Boolean> keepAlive(long sessionId) {
-        return context.replica()
-                .keepAlive(settings.namespace(), List.of(sessionId))
+    CompletableFuture<Boolean> keepAlive(long sessionId, boolean mayLinger) {
+        List<Long> leases = List.of(sessionId);
+        return (mayLinger
+                        ? context.replica().keepAliveSoon(settings.namespace(), leases)
+                        : context.replica().keepAlive(settings.namespace(), leases))
                 .thenApply(reply -> reply.getLeases(0).getTtlMs() > 0);
     }
 

@@ -16,6 +16,7 @@ class SessionKeeperTest implements SessionKeeper.Listener {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<CompletableFuture<Boolean>> keepAlives = new ArrayList<>();
     private final List<String> losses = new ArrayList<>();
+    private final List<Boolean> lingered = new ArrayList<>();
     private long nowNanos;
     private final SessionKeeper keeper =
             new SessionKeeper(channel.eventLoop(), () -> nowNanos, 30_000, this::keepAlive, this);
@@ -25,7 +26,8 @@ class SessionKeeperTest implements SessionKeeper.Listener {
         channel.freezeTime();
     }
 
-    private CompletableFuture<Boolean> keepAlive() {
+    private CompletableFuture<Boolean> keepAlive(boolean mayLinger) {
+        lingered.add(mayLinger);
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         keepAlives.add(next);
         return next;
@@ -100,5 +102,24 @@ class SessionKeeperTest implements SessionKeeper.Listener {
 
         assertThat(losses).containsExactly("the session has expired");
         assertThat(keeper.maySend()).isFalse();
+    }
+
+    @Test
+    void aKeepAliveLingersOnlyWhileNoResponseCouldWaitForIt() {
+        for (long silenceMs : new long[] {0, 10_000, 10_600}) {
+            pass(silenceMs);
+            keeper.touch();
+            acknowledge(true);
+        }
+        assertThat(lingered).containsExactly(false, true, false);
+    }
+
+    @Test
+    void theKeepAliveOfAShortSessionNeverLingers() {
+        SessionKeeper brief = new SessionKeeper(channel.eventLoop(), () -> nowNanos, 1_000, this::keepAlive, this);
+        brief.granted(nowNanos);
+        pass(333);
+        brief.touch();
+        assertThat(lingered).containsExactly(false);
     }
 }
