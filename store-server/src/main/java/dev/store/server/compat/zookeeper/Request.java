@@ -16,12 +16,21 @@ record Request(int xid, OpCode op, Body body, long memoryBytes) {
     /** The arguments of a request. */
     sealed interface Body {}
 
+    /** A request that has no arguments, or whose arguments are ignored because it is refused. */
+    record Empty() implements Body {}
+
+    /** @param watch whether the read sets a one-time watch */
+    record Read(OpCode op, String path, boolean watch) implements Body {}
+
+    /** @param mode the number of ZooKeeper's AddWatchMode */
+    record AddWatch(String path, int mode) implements Body {}
+
     /**
-     * The arguments of a request about one node, and of those without arguments.
+     * The arguments of checkWatches and removeWatches.
      *
-     * @param option 1 if a read sets a watch; the mode of addWatch; the type of checkWatches and removeWatches
+     * @param type the number of ZooKeeper's WatcherType
      */
-    record Read(OpCode op, String path, int option) implements Body {}
+    record FindWatches(String path, int type, boolean remove) implements Body {}
 
     record MultiRead(List<Read> reads) implements Body {}
 
@@ -62,6 +71,8 @@ record Request(int xid, OpCode op, Body body, long memoryBytes) {
             multi.reads.forEach(read -> check(read, permissions));
         } else if (body instanceof Read read) {
             check(read, permissions);
+        } else if (body instanceof AddWatch watch) {
+            permissions.requireStat(watch.path);
         } else if (body instanceof SetWatches watches) {
             Stream.of(watches.data, watches.exist, watches.child, watches.persistent, watches.recursive)
                     .flatMap(List::stream)
@@ -73,10 +84,9 @@ record Request(int xid, OpCode op, Body body, long memoryBytes) {
         switch (read.op) {
             case GET_DATA, GET_ACL -> permissions.requireRead(read.path);
             case GET_CHILDREN, GET_CHILDREN2, GET_ALL_CHILDREN_NUMBER -> permissions.requireList(read.path);
-            case EXISTS, ADD_WATCH -> permissions.requireStat(read.path);
+            case EXISTS -> permissions.requireStat(read.path);
             case SYNC, GET_EPHEMERALS -> permissions.requireSession();
-            // The others concern only the connection itself.
-            default -> {}
+            default -> throw new IllegalArgumentException("read: " + read.op);
         }
     }
 }

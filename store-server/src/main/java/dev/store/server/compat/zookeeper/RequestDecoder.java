@@ -32,10 +32,12 @@ final class RequestDecoder {
     private static Request.Body body(OpCode op, JuteReader in) {
         return switch (op) {
             case EXISTS, GET_DATA, GET_CHILDREN, GET_CHILDREN2 ->
-                new Request.Read(op, in.readString(), in.readBoolean() ? 1 : 0);
-            case GET_ACL, SYNC, GET_EPHEMERALS, GET_ALL_CHILDREN_NUMBER -> new Request.Read(op, in.readString(), 0);
-            case ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES -> new Request.Read(op, in.readString(), in.readInt());
-            case PING, WHO_AM_I, CLOSE_SESSION, RECONFIG, SASL, UNKNOWN -> new Request.Read(op, "", 0);
+                new Request.Read(op, in.readString(), in.readBoolean());
+            case GET_ACL, SYNC, GET_EPHEMERALS, GET_ALL_CHILDREN_NUMBER -> new Request.Read(op, in.readString(), false);
+            case ADD_WATCH -> new Request.AddWatch(in.readString(), in.readInt());
+            case CHECK_WATCHES, REMOVE_WATCHES ->
+                new Request.FindWatches(in.readString(), in.readInt(), op == OpCode.REMOVE_WATCHES);
+            case PING, WHO_AM_I, CLOSE_SESSION, RECONFIG, SASL, UNKNOWN -> new Request.Empty();
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, SET_DATA, SET_ACL, CHECK ->
                 new Request.Write(
                         List.of(op), ZnodeTxn.newBuilder().addOps(write(op, in)).build());
@@ -111,7 +113,7 @@ final class RequestDecoder {
             if (op != OpCode.GET_DATA && op != OpCode.GET_CHILDREN) {
                 throw unexpected(op);
             }
-            reads.add(new Request.Read(op, in.readString(), 0));
+            reads.add(new Request.Read(op, in.readString(), false));
             // ZooKeeper sets no watch in a multi.
             in.readBoolean();
         }

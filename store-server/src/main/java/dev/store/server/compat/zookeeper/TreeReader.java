@@ -39,6 +39,15 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection,
                 require(out.size() <= MULTI_READ_BYTES, ZnodeError.BAD_ARGUMENTS);
             }
             out.writeMultiEnd();
+        } else if (request instanceof Request.AddWatch add) {
+            require(add.mode() == 0 || add.mode() == 1, ZnodeError.BAD_ARGUMENTS);
+            watchIf(true, resolve(add.path()), add.mode() == 0 ? WatchTable.PERSISTENT : WatchTable.RECURSIVE);
+            out.writeInt(0);
+        } else if (request instanceof Request.FindWatches find) {
+            String path = resolve(find.path());
+            int kinds = watchKinds(find.type());
+            require(watches.contains(connection.watcher(), path, kinds), ZnodeError.NO_WATCHER);
+            watches.remove(connection.watcher(), path, find.remove() ? kinds : 0);
         } else if (request instanceof Request.SetWatches previous) {
             setWatches(previous);
         }
@@ -46,9 +55,8 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection,
     }
 
     private void read(Request.Read read, JuteWriter out) {
-        String path = read.path().isEmpty() ? ZnodePaths.ROOT : read.path();
-        require(ZnodePaths.fits(path), ZnodeError.BAD_ARGUMENTS);
-        boolean watch = read.option() != 0;
+        String path = resolve(read.path());
+        boolean watch = read.watch();
         switch (read.op()) {
             case EXISTS -> {
                 require(path.indexOf('\0') < 0, ZnodeError.BAD_ARGUMENTS);
@@ -76,18 +84,14 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection,
                 out.writeInt(nodes.countDescendants(path));
             }
             case GET_EPHEMERALS -> getEphemerals(path, out);
-            case ADD_WATCH -> {
-                require(read.option() == 0 || read.option() == 1, ZnodeError.BAD_ARGUMENTS);
-                watchIf(true, path, read.option() == 0 ? WatchTable.PERSISTENT : WatchTable.RECURSIVE);
-                out.writeInt(0);
-            }
-            case CHECK_WATCHES, REMOVE_WATCHES -> {
-                int kinds = watchKinds(read.option());
-                require(watches.contains(connection.watcher(), path, kinds), ZnodeError.NO_WATCHER);
-                watches.remove(connection.watcher(), path, read.op() == OpCode.REMOVE_WATCHES ? kinds : 0);
-            }
             default -> throw new IllegalArgumentException("read: " + read.op());
         }
+    }
+
+    /** As in ZooKeeper, the empty path names the root. */
+    private static String resolve(String path) {
+        require(ZnodePaths.fits(path), ZnodeError.BAD_ARGUMENTS);
+        return path.isEmpty() ? ZnodePaths.ROOT : path;
     }
 
     private ByteString readInMulti(Request.Read read) {
