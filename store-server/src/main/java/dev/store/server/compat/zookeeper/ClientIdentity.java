@@ -1,5 +1,6 @@
 package dev.store.server.compat.zookeeper;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -99,7 +100,7 @@ final class ClientIdentity {
             return refused("the user name is too long, or the connection has too many identities");
         }
         add(AclRequests.DIGEST, user + ":" + sha1(credential));
-        if (!credential.startsWith(TOKEN_USER)) {
+        if (!isToken(auth)) {
             return CompletableFuture.completedFuture(null);
         }
         if (credential.length() > GrpcPort.MAX_HEADER_BYTES) {
@@ -143,9 +144,10 @@ final class ClientIdentity {
         }
     }
 
-    /** Whether the client has presented a token, valid or not. */
-    boolean hasToken() {
-        return headers.containsKey(Authorizer.AUTHORIZATION);
+    /** Whether an auth request presents a token, valid or not. */
+    static boolean isToken(Request.Auth auth) {
+        return auth.scheme().equals(AclRequests.DIGEST)
+                && auth.credential().startsWith(ByteString.copyFromUtf8(TOKEN_USER));
     }
 
     /** Whether access control is enforced and the caller's token or certificate is no longer valid. */

@@ -31,6 +31,9 @@ final class RequestQueue {
 
     private static final long RETRY_MS = 50;
 
+    /** Clients split their watches into requests of about 128 KiB, so a request of this size may not be the last. */
+    private static final int SPLIT_WATCHES_BYTES = 64 << 10;
+
     /** The operations whose responses consist mostly of the tree's own memory. */
     private static final Set<OpCode> SHARED_RESPONSES =
             EnumSet.of(OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2);
@@ -109,7 +112,7 @@ final class RequestQueue {
         } else if (request.body() instanceof Request.Write) {
             write(session);
         } else if (request.body() instanceof Request.Auth auth) {
-            await(client.authenticate(auth), done -> authenticated(session), this::authFailed);
+            await(client.authenticate(auth), done -> authenticated(session), failure -> authFailed(auth, failure));
         } else {
             serveOther(request, session);
         }
@@ -264,14 +267,14 @@ final class RequestQueue {
     }
 
     /** A client gives up for good after this error, so any other failure only closes the connection. */
-    private void authFailed(StoreException failure) {
+    private void authFailed(Request.Auth auth, StoreException failure) {
         if (failure.code() != ErrorCode.UNAUTHENTICATED) {
             throw failure;
         }
         Session session = connection.holder().session();
         // Some clients reconnect for ever with a revoked token. Each handshake would renew the session, and so keep its
         // locks.
-        boolean abandon = session.isStored() && client.hasToken();
+        boolean abandon = session.isStored() && ClientIdentity.isToken(auth);
         connection.beginClosing();
         connection.after(
                 abandon
@@ -304,9 +307,11 @@ final class RequestQueue {
     }
 
     private void respond(ZnodeError error, ByteString body) {
-        // Until setWatches is served, a client must keep the zxid of its previous connection.
-        boolean hasZxid =
-                connection.holder().session().isStored() && queue.element().op() != OpCode.AUTH;
+        // Until its last setWatches is served, a client must keep the zxid of its previous connection.
+        Request request = queue.element();
+        boolean watchesMayFollow = request.op() == OpCode.AUTH
+                || (request.body() instanceof Request.SetWatches && request.memoryBytes() >= SPLIT_WATCHES_BYTES);
+        boolean hasZxid = connection.holder().session().isStored() && !watchesMayFollow;
         respond(hasZxid ? shared.tree().zxid() : 0, error, body);
     }
 

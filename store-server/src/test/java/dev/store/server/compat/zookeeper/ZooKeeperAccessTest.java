@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ssl.SSLContext;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.MultiOperationRecord;
@@ -131,6 +132,7 @@ class ZooKeeperAccessTest {
                     () -> shop.text("/teams"),
                     () -> shop.getChildren("/teams", false),
                     () -> shop.exists("/teams/shopping", false),
+                    () -> shop.addWatch("/teams/shopping", AddWatchMode.PERSISTENT),
                     () -> shop.create("/teams/shopping", ""),
                     () -> shop.create("/teams/shop", "", CreateMode.PERSISTENT_SEQUENTIAL))) {
                 assertThatThrownBy(denied).isInstanceOf(KeeperException.NoAuthException.class);
@@ -316,5 +318,19 @@ class ZooKeeperAccessTest {
         assertThat(RawConnection.ask(node, "ruok")).isEqualTo("imok");
         assertThat(RawConnection.ask(node, "srvr").lines()).hasSize(2).contains("Mode: standalone");
         assertThat(RawConnection.ask(node, "mntr")).startsWith("mntr is not executed");
+    }
+
+    @Test
+    void aRefusedSchemeAfterAValidTokenLeavesTheSessionResumable() throws IOException {
+        try (RawConnection raw = RawConnection.to(node);
+                RawConnection next = RawConnection.to(node)) {
+            ConnectResponse session = raw.open(LONG_MS);
+            assertThat(authenticate(raw, "shop")).isZero();
+            assertThat(raw.call(ZooDefs.OpCode.auth, new AuthPacket(0, "unknown", new byte[1]))
+                            .getErr())
+                    .isEqualTo(ZnodeError.AUTH_FAILED.code());
+            raw.awaitClose();
+            assertThat(next.resume(session).getTimeOut()).isEqualTo(LONG_MS);
+        }
     }
 }

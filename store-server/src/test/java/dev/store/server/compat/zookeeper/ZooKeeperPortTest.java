@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -27,6 +28,7 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
+import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -221,5 +223,19 @@ class ZooKeeperPortTest {
         assertThat(RawConnection.ask(node, "srvr\n")).contains("Mode: standalone\n", "Node count: ");
         assertThat(RawConnection.ask(node, "mntr")).contains("zk_server_state\tstandalone\n");
         assertThat(RawConnection.ask(node, "dump")).startsWith("dump is not executed");
+    }
+
+    @Test
+    void aClientKeepsItsZxidUntilTheLastPartOfItsWatchesIsSet() throws Exception {
+        List<String> many = IntStream.range(0, 128)
+                .mapToObj(i -> "/" + i + "x".repeat(1_000))
+                .toList();
+        try (RawConnection raw = RawConnection.to(node)) {
+            raw.open(LONG_MS);
+            assertThat(raw.call(ZooDefs.OpCode.setWatches, new SetWatches(0, List.of(), many, List.of())))
+                    .isEqualTo(new ReplyHeader(1, 0, 0));
+            SetWatches last = new SetWatches(0, List.of(), List.of("/last"), List.of());
+            assertThat(raw.call(ZooDefs.OpCode.setWatches, last).getZxid()).isPositive();
+        }
     }
 }

@@ -195,6 +195,19 @@ final class KnownDifferences {
                 },
                 "rises by 1",
                 "rises by 0");
+        List<String> many = Collections.nCopies(128, "/known/" + "w".repeat(1_000));
+        differs(
+                "zookeeper-split-watches",
+                "whether the response to a large setWatches has a zxid",
+                server -> {
+                    try (Client client = new Client("watcher", server.nextPort(), new Normalizer())) {
+                        client.connect(Handshake.NEW);
+                        client.call(Requests.setWatches(0, List.of(List.of(), many, List.of())));
+                        return client.resumption().lastZxid() > 0;
+                    }
+                },
+                "true",
+                "false");
     }
 
     private void fourLetterWords() {
