@@ -1,6 +1,7 @@
 package dev.store.server.compat.zookeeper;
 
 import com.google.protobuf.ByteString;
+import dev.store.server.core.tls.NodeTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -167,14 +168,19 @@ final class Outbox {
         currentCost = cost;
     }
 
+    /**
+     * With TLS, a chunk becomes a record, and ends with its frame. After each frame, kazoo waits until the socket is readable, so it
+     * would overlook further frames that are already decrypted.
+     */
     private ByteBuf chunk() {
-        ByteBuf chunk = channel.alloc().ioBuffer(queue.isEmpty() ? Math.min(CHUNK_BYTES, current.size()) : CHUNK_BYTES);
+        boolean oneFrame = queue.isEmpty() || NodeTls.isEncrypted(channel);
+        ByteBuf chunk = channel.alloc().ioBuffer(oneFrame ? Math.min(CHUNK_BYTES, current.size()) : CHUNK_BYTES);
         ByteBuffer target = chunk.nioBuffer(0, chunk.capacity());
         do {
             int bytes = Math.min(target.remaining(), current.size());
             current.substring(0, bytes).copyTo(target);
             current = current.substring(bytes);
-        } while (target.hasRemaining() && next());
+        } while (!oneFrame && target.hasRemaining() && next());
         return chunk.writerIndex(target.position());
     }
 

@@ -21,9 +21,11 @@ import dev.store.server.testing.ZooKeeperClient;
 import io.netty.pkitesting.X509Bundle;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -42,6 +44,8 @@ import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
+import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -233,6 +237,24 @@ class ZooKeeperAccessTest {
             assertThatThrownBy(() -> shop.setData(path, null, -1)).isInstanceOf(KeeperException.NoAuthException.class);
             assertThat(root.getACL(path, null)).containsExactly(new ACL(ZooDefs.Perms.ALL, new Id("x509", "CN=carol")));
             assertThat(root.setData(path, null, -1).getVersion()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void noTlsRecordHoldsMoreThanOneFrame() throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, ca.ca().toTrustManagerFactory().getTrustManagers(), null);
+        Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", node.zooKeeperPort());
+        try (RawConnection raw = new RawConnection(socket)) {
+            raw.open(LONG_MS);
+            authenticate(raw, "shop");
+            ByteString ping = ByteString.copyFrom(RawConnection.frame(new RequestHeader(-2, ZooDefs.OpCode.ping)));
+            raw.write(ByteString.copyFrom(Collections.nCopies(10, ping)).toByteArray());
+            for (int i = 0; i < 10; i++) {
+                // Each read of a TLS socket returns one record.
+                assertThat(socket.getInputStream().read(new byte[1_000]))
+                        .isEqualTo(RawConnection.frame(new ReplyHeader()).length);
+            }
         }
     }
 
