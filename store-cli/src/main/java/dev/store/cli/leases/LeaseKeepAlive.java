@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
                 + " expired or was revoked.",
         footer = {"", "Examples:", "  store lease keep-alive 1234", "  store lease keep-alive 1234 --once"})
 final class LeaseKeepAlive extends StreamCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
+    @Parameters(index = "0", paramLabel = "ID", converter = LeaseIdConverter.class, description = "Lease id.")
     long id;
 
     @Option(names = "--once", order = 1, description = "Renew the lease once and exit.")

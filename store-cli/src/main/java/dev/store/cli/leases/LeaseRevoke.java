@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code store lease revoke} command: revoke a lease and delete its keys atomically. */
 @Command(name = "revoke", header = "Revoke a lease and delete its keys atomically.")
 final class LeaseRevoke extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
+    @Parameters(index = "0", paramLabel = "ID", converter = LeaseIdConverter.class, description = "Lease id.")
     long id;
 
     LeaseRevoke(Context context) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code store lease ttl} command: show the remaining time to live of a lease. */
 @Command(name = "ttl", header = "Show the remaining time to live of a lease.")
 final class LeaseTtl extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "Lease id.")
+    @Parameters(index = "0", paramLabel = "ID", converter = LeaseIdConverter.class, description = "Lease id.")
     long id;
 
     @Option(names = "--keys", order = 1, description = "Also print the attached keys.")
