@@ -23,6 +23,7 @@ public final class ProcessLog {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.resetTurboFilterList();
             context.addTurboFilter(new OutOfMemoryWatchdog(outOfMemory));
+            context.addTurboFilter(new ShutdownLogFilter());
         }
         setLevel(level);
         java.util.logging.Logger root = LogManager.getLogManager().getLogger("");

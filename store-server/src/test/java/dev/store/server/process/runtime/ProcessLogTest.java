@@ -115,4 +115,23 @@ class ProcessLogTest {
 
         assertThat(noticed).containsExactly(error);
     }
+
+    @Test
+    void anEntryThatArrivesDuringAShutdownIsNoError() {
+        Logger logger = (Logger) LoggerFactory.getLogger("org.apache.ratis.some.Part");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            ProcessLog.open("info", error -> {});
+            for (String cause : List.of("n1 is not in [STARTING, RUNNING]: current state is CLOSING", "disk failed")) {
+                logger.error("{}: Failed appendEntries* {}", "n1", "entry", new IllegalStateException(cause));
+            }
+            assertThat(lines.list)
+                    .extracting(line -> line.getThrowableProxy().getMessage())
+                    .containsExactly("disk failed");
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
 }
