@@ -239,11 +239,16 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
     @Override
     public void drained() {
         touch();
-        renewed();
+        proceed();
     }
 
     @Override
     public void renewed() {
+        proceed();
+    }
+
+    @Override
+    public void proceed() {
         try {
             requests.serve();
         } catch (RuntimeException e) {

@@ -24,6 +24,9 @@ final class Outbox {
     /** No further request is served while this much of the responses is unsent. */
     private static final int BACKLOG_BYTES = 2 * CHUNK_BYTES;
 
+    /** After this many writes, the other connections of the event loop get their turn. With TLS, each event is a write. */
+    private static final int CHUNKS_PER_TURN = 128;
+
     private static final int QUEUE_ENTRY_BYTES = 32;
     private static final long STALL_MS = 1_000;
 
@@ -48,7 +51,7 @@ final class Outbox {
     private long currentCost;
 
     private long responseBytes;
-    private boolean writing;
+    private boolean paused;
     private boolean closeWhenEmpty;
 
     /** @param cost the memory that is counted for it */
@@ -63,6 +66,9 @@ final class Outbox {
 
         /** Called when the client has read from a full socket. */
         void drained();
+
+        /** Called when it is this connection's turn again. The owner flushes. */
+        void proceed();
     }
 
     Outbox(Channel channel, ConnectionMemory.Account memory, Owner owner) {
@@ -129,10 +135,11 @@ final class Outbox {
         flush();
     }
 
-    /** Writes until the socket is full. */
+    /** Writes until the socket is full, or the turn is over. */
     void flush() {
         placeEvents();
-        while (!writing && channel.isActive() && (closeWhenEmpty || owner.maySend())) {
+        int chunks = 0;
+        while (!paused && channel.isActive() && (closeWhenEmpty || owner.maySend())) {
             if (current.isEmpty() && !next()) {
                 if (closeWhenEmpty) {
                     var unused = channel.close();
@@ -142,12 +149,24 @@ final class Outbox {
             ChannelFuture written = channel.writeAndFlush(chunk());
             if (!written.isDone()) {
                 awaitSocket(written);
+            } else if (++chunks == CHUNKS_PER_TURN) {
+                awaitTurn();
             }
         }
     }
 
+    /** Unlike a plain task, a scheduled one lets the event loop read its sockets first. */
+    private void awaitTurn() {
+        paused = true;
+        Runnable resume = () -> {
+            paused = false;
+            owner.proceed();
+        };
+        var unused = channel.eventLoop().schedule(resume, 0, TimeUnit.MILLISECONDS);
+    }
+
     private void awaitSocket(ChannelFuture written) {
-        writing = true;
+        paused = true;
         // The node may have changed by then, and this response is all that keeps its old data in memory.
         Future<?> stalled = channel.eventLoop()
                 .schedule(
@@ -156,7 +175,7 @@ final class Outbox {
                         TimeUnit.MILLISECONDS);
         written.addListener(done -> {
             stalled.cancel(false);
-            writing = false;
+            paused = false;
             if (done.isSuccess()) {
                 owner.drained();
             }

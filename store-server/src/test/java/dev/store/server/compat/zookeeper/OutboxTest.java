@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Test;
 class OutboxTest implements Outbox.Owner {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[200_000]);
 
+    private boolean socketHasRoom;
+    private int turns;
     private final Queue<ChannelPromise> writes = new ArrayDeque<>();
     private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
         @Override
         public void write(ChannelHandlerContext context, Object chunk, ChannelPromise promise) {
             ReferenceCountUtil.release(chunk);
-            writes.add(promise);
+            writes.add(socketHasRoom ? promise.setSuccess() : promise);
         }
     });
     private final ConnectionMemory.Account memory = new ConnectionMemory(250_000).open(() -> {});
@@ -41,6 +43,24 @@ class OutboxTest implements Outbox.Owner {
     @Override
     public void drained() {
         outbox.flush();
+    }
+
+    @Override
+    public void proceed() {
+        turns++;
+    }
+
+    @Test
+    void aLongBurstIsSentInSeveralTurns() {
+        socketHasRoom = true;
+        outbox.add(ByteString.copyFrom(new byte[200 * (16 << 10)]), true);
+        outbox.flush();
+        outbox.flush();
+        assertThat(writes).hasSize(128);
+        channel.runPendingTasks();
+        assertThat(turns).isEqualTo(1);
+        outbox.flush();
+        assertThat(writes).hasSize(200);
     }
 
     @Test
