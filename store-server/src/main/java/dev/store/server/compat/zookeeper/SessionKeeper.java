@@ -53,9 +53,13 @@ final class SessionKeeper {
         void lost(String reason);
     }
 
-    /** Renews the lease, and completes with whether it exists. */
+    /** The keepalive of the session's lease. */
     interface KeepAlive {
-        /** @param mayLinger whether it may wait briefly, to share a call to the leader with other sessions */
+        /**
+         * Renews the lease, and completes with whether it exists.
+         *
+         * @param mayLinger whether it may wait briefly, to share a call to the leader with other sessions
+         */
         CompletableFuture<Boolean> send(boolean mayLinger);
     }
 
