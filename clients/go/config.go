@@ -1,0 +1,81 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+
+	pb "store.dev/store/storev1"
+)
+
+// Config is a version of a configuration entry. Printing or logging it never shows the content.
+type Config struct {
+	Group, Name string
+	Version     int64
+	Deleted     bool // The entry no longer exists, and has no content.
+	Secret      bool
+	Stale       bool // The version comes from the cache. The cluster's version follows, even if it is the same.
+
+	entry func() *pb.ConfigEntry // Neither fmt nor an encoder can look into a function.
+}
+
+func toConfig(entry *pb.ConfigEntry) Config {
+	return Config{
+		Group: entry.GetKey().GetGroup(), Name: entry.GetKey().GetName(), Version: entry.GetVersion(),
+		Deleted: entry.GetDeleted() || entry.GetVersion() == 0, Secret: entry.GetSecret(),
+		entry: func() *pb.ConfigEntry { return entry },
+	}
+}
+
+// Content returns the text of the version.
+func (c Config) Content() string {
+	if c.entry == nil {
+		return ""
+	}
+	return string(c.entry().GetContent())
+}
+
+// Decode stores the content in v by the rules of json.Unmarshal. The cluster converts YAML, TOML, INI, properties and
+// dotenv entries to JSON.
+func (c Config) Decode(v any) error {
+	if c.entry == nil || len(c.entry().GetJson()) == 0 {
+		return errorf(ErrInvalidArgument, "%s/%s is deleted, or is not one document of a structured type such as JSON or YAML", c.Group, c.Name)
+	}
+	err := json.Unmarshal(c.entry().Json, v)
+	if err == nil {
+		return nil
+	}
+	if c.Secret { // Parsers quote what they read.
+		return errorf(ErrInvalidArgument, "%s/%s does not fit %T; the reason is withheld, because it may be secret", c.Group, c.Name, v)
+	}
+	return &Error{Code: ErrInvalidArgument, Message: c.Group + "/" + c.Name + ": " + err.Error(), cause: err}
+}
+
+// ConfigOptions identify the application instance, and set up its cache.
+type ConfigOptions struct {
+	// Canary releases select instances by InstanceID and Labels. Only an instance with an id has a rollout status.
+	InstanceID string
+	Labels     map[string]string
+	// CacheDir keeps the last version that a subscription has accepted, so that it can start during an outage.
+	CacheDir string
+	// CacheSecrets also writes secret entries to the cache, unencrypted.
+	CacheSecrets bool
+}
+
+func (o ConfigOptions) instance() *pb.ConfigInstance {
+	return &pb.ConfigInstance{Id: o.InstanceID, Labels: maps.Clone(o.Labels)}
+}
+
+// ResolveConfig reads the version of an entry that the instance should run, with its placeholders replaced. The result
+// counts as secret, because a placeholder may lead to a secret. It is never cached.
+func (c *Client) ResolveConfig(ctx context.Context, group, name string, options ConfigOptions) (Config, error) {
+	reply, err := pb.NewConfigClient(c.calls()).Get(ctx, &pb.ConfigGetRequest{
+		Namespace: c.namespace, Key: &pb.ConfigKey{Group: group, Name: name}, SeenBy: options.instance(), Resolve: true, WithJson: true,
+	})
+	if err != nil {
+		return Config{}, err
+	}
+	config := toConfig(reply.Entry)
+	config.Secret = true
+	return config, nil
+}

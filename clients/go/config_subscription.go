@@ -1,0 +1,229 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	pb "store.dev/store/storev1"
+)
+
+// cacheDelay is how long a new subscription waits for the cluster before it uses the cache.
+const cacheDelay = 2 * time.Second
+
+// ApplyFunc applies a version, or rejects it by returning an error or panicking. A subscription calls it for each
+// version in order, one at a time. Its context ends when the subscription is closed.
+type ApplyFunc func(context.Context, Config) error
+
+// ConfigSubscription is a subscription to one configuration entry.
+type ConfigSubscription struct {
+	stream   *resumable
+	key      *pb.ConfigKey
+	instance *pb.ConfigInstance
+	cache    configCache
+	apply    ApplyFunc
+	current  atomic.Pointer[Config] // The last accepted version; nil before the first, and after a deletion.
+
+	started     chan struct{} // Closed once apply has seen the initial state.
+	markStarted func()
+
+	// mu is held while apply runs, and orders the cached version before the cluster's. Only the stream's goroutine writes
+	// the following fields, so it may read them without mu.
+	mu     sync.Mutex
+	synced bool          // The cluster has sent the entry's state.
+	last   *pb.ConfigAck // The outcome of the last version that the cluster has sent.
+}
+
+// SubscribeConfig subscribes to an entry. It returns after apply has seen the current version, or the cached one if the
+// cluster does not respond or apply rejects the current one. An entry that is missing or rejected is not an error: call
+// [ConfigSubscription.Current] if the application cannot start without it.
+func (c *Client) SubscribeConfig(ctx context.Context, group, name string, options ConfigOptions, apply ApplyFunc) (*ConfigSubscription, error) {
+	if apply == nil {
+		return nil, errorf(ErrInvalidArgument, "apply is nil (expected: a function that accepts or rejects a version)")
+	}
+	s := &ConfigSubscription{
+		stream: c.newResumable(fmt.Sprintf("subscription to entry %.300q", group+"/"+name)),
+		key:    &pb.ConfigKey{Group: group, Name: name}, instance: options.instance(),
+		cache: newConfigCache(options, c.namespace, group, name), apply: apply, started: make(chan struct{}),
+	}
+	s.markStarted = sync.OnceFunc(func() { close(s.started) })
+	if options.CacheDir != "" {
+		delay := min(cacheDelay, c.timeout/2)
+		if deadline, ok := ctx.Deadline(); ok {
+			delay = min(delay, time.Until(deadline)/2)
+		}
+		c.spawn(func() { s.startFromCache(delay) })
+	}
+	if err := s.stream.start(ctx, s.run); err != nil {
+		return nil, err
+	}
+	if _, err := receive(ctx, s.stream, s.started); err != nil { // The client's timeout does not limit apply.
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// Current returns the last accepted version. It returns false if there is none, or if that was a deletion.
+func (s *ConfigSubscription) Current() (Config, bool) {
+	if config := s.current.Load(); config != nil {
+		return *config, true
+	}
+	return Config{}, false
+}
+
+// Context returns a context that ends when the subscription is closed or fails. context.Cause returns the reason.
+func (s *ConfigSubscription) Context() context.Context { return s.stream.ctx }
+
+// Close ends the subscription. It does not wait for a call of apply that is in progress, so apply may call it.
+func (s *ConfigSubscription) Close() { s.stream.close() }
+
+func (s *ConfigSubscription) startCommand() *pb.SubscriptionCommand {
+	c := s.stream.client
+	request := &pb.ConfigSubscription{
+		Namespace: c.namespace, Instance: s.instance, Entries: []*pb.ConfigKey{s.key}, WithJson: true,
+		AtLeastRevision: c.revision.Load(), Serializable: s.synced,
+	}
+	if s.last.GetVersion() > 0 { // Version 0 would replay the history of a deleted entry.
+		request.Known = []*pb.ConfigKnown{{Key: s.key, Version: s.last.Version}}
+	}
+	return &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Config{Config: request}}
+}
+
+func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func()) error {
+	sub, err := s.stream.subscribe(ctx, m, s.startCommand())
+	if err != nil {
+		return err
+	}
+	defer sub.close()
+	var ackDue <-chan time.Time // Not nil while s.last has yet to be sent.
+	for inStep := false; s.stream.err() == nil; {
+		update, err := sub.next(ctx, ackDue)
+		if err != nil {
+			return err
+		}
+		if ackDue != nil {
+			ackDue = nil
+			sub.send(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Ack{Ack: s.last}})
+		}
+		message := update.GetConfig()
+		if message == nil {
+			continue
+		}
+		responded()
+		s.handle(message)
+		// The end of the snapshot is acknowledged too, because a new member does not know what this instance runs.
+		if inStep = inStep || message.InStep; inStep && s.last.GetVersion() > 0 {
+			delay := time.Duration(max(message.AckDelayMs, 0)) * time.Millisecond
+			if s.last.Failure != "" {
+				delay = 0
+			}
+			ackDue = time.After(jitter(delay))
+		}
+	}
+	return s.stream.err()
+}
+
+func (s *ConfigSubscription) handle(message *pb.ConfigSubscribeResponse) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stream.client.observeRevision(message.Header.GetRevision())
+	for _, change := range message.Changes {
+		if !s.synced || change.Entry.GetVersion() != s.last.Version {
+			s.take(change.Entry)
+		}
+	}
+	if message.InStep && !s.synced {
+		s.take(&pb.ConfigEntry{Key: s.key, Deleted: true})
+	}
+}
+
+// take offers a version from the cluster to the application, and caches it if it is accepted.
+func (s *ConfigSubscription) take(entry *pb.ConfigEntry) {
+	s.stream.establish()
+	s.synced = true
+	s.last = &pb.ConfigAck{Key: s.key, Version: entry.GetVersion(), Failure: s.offer(toConfig(entry))}
+	if s.last.Failure == "" {
+		if err := s.cache.write(entry); err != nil {
+			s.stream.client.log.Warn("store: cannot write the cache", "stream", s.stream.what, "error", err)
+		}
+	} else if !isClosed(s.started) {
+		s.offerCached() // A restarted instance then runs the same version as those that kept running.
+	}
+	s.markStarted()
+}
+
+func (s *ConfigSubscription) startFromCache(delay time.Duration) {
+	if s.stream.client.sleep(s.stream.ctx, delay) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if !s.synced {
+			s.offerCached()
+		}
+	}
+}
+
+func (s *ConfigSubscription) offerCached() {
+	log := s.stream.client.log
+	entry, err := s.cache.read()
+	if err != nil {
+		log.Warn("store: cannot read the cache", "stream", s.stream.what, "error", err)
+	} else if entry != nil {
+		log.Warn("store: starting from the cache", "stream", s.stream.what, "version", entry.Version)
+		s.stream.establish()
+		config := toConfig(entry)
+		config.Stale = true
+		s.offer(config)
+		s.markStarted()
+	}
+}
+
+// offer calls apply, and returns the reason for a rejection, or "".
+func (s *ConfigSubscription) offer(config Config) (failure string) {
+	if config.Deleted && s.current.Load() == nil {
+		return ""
+	}
+	err := s.callApply(config)
+	switch {
+	case err == nil && config.Deleted:
+		s.current.Store(nil)
+	case err == nil:
+		s.current.Store(&config)
+	case config.Secret:
+		failure = "the reason is withheld, because the entry is secret"
+	default:
+		// The limit is 1024 UTF-16 units, and a rune has up to two.
+		failure = fmt.Sprintf("%.512s", strings.ToValidUTF8(cmp.Or(err.Error(), "rejected"), "?"))
+	}
+	if err != nil && s.stream.err() == nil {
+		s.stream.client.log.Warn("store: version rejected", "stream", s.stream.what, "version", config.Version, "reason", failure)
+	}
+	return failure
+}
+
+// callApply runs apply in a goroutine that Close does not wait for, because apply may block, or call Close.
+func (s *ConfigSubscription) callApply(config Config) error {
+	result := make(chan error, 1)
+	go func() {
+		err := errors.New("the callback did not return")
+		defer func() {
+			if cause := recover(); cause != nil {
+				err = fmt.Errorf("panic: %v", cause)
+			}
+			result <- err
+		}()
+		if s.stream.err() == nil {
+			err = s.apply(s.stream.ctx, config)
+		}
+	}()
+	rejection, err := receive(context.Background(), s.stream, result)
+	if len(result) > 0 { // A version that was accepted just before Close is still cached.
+		return <-result
+	}
+	return cmp.Or(err, rejection)
+}

@@ -1,0 +1,124 @@
+package store
+
+import (
+	"context"
+	"net/url"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	grpcbackoff "google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/keepalive"
+)
+
+const (
+	maxRequestBytes  = 1536 << 10
+	maxResponseBytes = 32 << 20
+	windowBytes      = 1 << 20 // A fixed flow control window bounds the memory of a watch that is not read.
+)
+
+// member holds the connections to one member of the cluster. Each connects on first use.
+type member struct {
+	address string
+	next    *member
+
+	// A member limits the streams of a connection. Watches, observers and lock waits take one each, so they have a
+	// connection of their own, where they cannot starve calls, heartbeats and subscriptions.
+	calls, waits *grpc.ClientConn
+
+	mu            sync.Mutex
+	responsive    context.Context // Ends, and is replaced, when a call finds the member unresponsive.
+	endResponsive context.CancelFunc
+	subscriptions *subscriptionStream
+}
+
+// onUnresponsive runs f when a call next finds the member unresponsive.
+func (m *member) onUnresponsive(f func()) (stop func() bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return context.AfterFunc(m.responsive, f)
+}
+
+// markUnresponsive makes the member's streams move to another member, if there is one.
+func (m *member) markUnresponsive() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.next != m {
+		m.endResponsive()
+		m.responsive, m.endResponsive = context.WithCancel(context.Background())
+	}
+}
+
+// memberList is a ring of members. New calls and streams use the current member until it fails.
+type memberList struct {
+	all     []*member
+	current atomic.Pointer[member]
+}
+
+func newMemberList(s *settings) (*memberList, error) {
+	options := []grpc.DialOption{
+		grpc.WithTransportCredentials(s.transport),
+		grpc.WithPerRPCCredentials(s.token),
+		grpc.WithDisableRetry(), // Only this package knows which retries are safe.
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponseBytes), grpc.MaxCallSendMsgSize(maxRequestBytes)),
+		grpc.WithInitialWindowSize(windowBytes),
+		grpc.WithInitialConnWindowSize(4 * windowBytes),
+		grpc.WithIdleTimeout(2 * time.Minute),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second}),
+		// By default, gRPC waits for up to two minutes before it reconnects.
+		grpc.WithConnectParams(grpc.ConnectParams{
+			Backoff:           grpcbackoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.3, MaxDelay: time.Second},
+			MinConnectTimeout: 10 * time.Second,
+		}),
+	}
+	list := &memberList{}
+	for _, address := range s.endpoints {
+		// With passthrough, every new connection looks the name up. gRPC's DNS resolver does so only every 30 s.
+		target := (&url.URL{Scheme: "passthrough", Path: "/" + address}).String()
+		m := &member{address: address}
+		m.responsive, m.endResponsive = context.WithCancel(context.Background())
+		list.all = append(list.all, m)
+		var err error
+		if m.calls, err = grpc.NewClient(target, options...); err == nil {
+			m.waits, err = grpc.NewClient(target, options...)
+		}
+		if err != nil {
+			list.close()
+			return nil, errorf(ErrInvalidArgument, "endpoint %s: %v", address, err)
+		}
+	}
+	for i, m := range list.all {
+		m.next = list.all[(i+1)%len(list.all)]
+	}
+	list.current.Store(list.all[0])
+	return list, nil
+}
+
+// leave moves on from a member that has failed. Calls that fail together move only once.
+func (l *memberList) leave(m *member) { l.current.CompareAndSwap(m, m.next) }
+
+// pick returns the member for an attempt. It avoids the member, if any, on which the previous attempt failed.
+func (l *memberList) pick(failed *member) *member {
+	m := l.current.Load()
+	if m == failed {
+		return m.next
+	}
+	return m
+}
+
+func (l *memberList) close() {
+	var closing sync.WaitGroup // In parallel, because closing a connection to an unresponsive member can take seconds.
+	for _, m := range l.all {
+		for _, conn := range []*grpc.ClientConn{m.calls, m.waits} {
+			if conn != nil {
+				closing.Add(1)
+				go func() {
+					defer closing.Done()
+					conn.Close()
+				}()
+			}
+		}
+	}
+	closing.Wait()
+}

@@ -1,0 +1,159 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "store.dev/store/storev1"
+)
+
+// Registration is an instance for which the client sends heartbeats. If the cluster has removed the instance, for
+// example in a restore, the client registers it again.
+type Registration struct {
+	client   *Client
+	instance *pb.Instance
+	// The registration id in ref keeps requests from affecting a successor, and from counting as an operator's.
+	ref          *pb.InstanceRef
+	ttl          time.Duration
+	ctx          context.Context
+	cancel       context.CancelCauseFunc
+	deregistered release
+	draining     atomic.Bool
+
+	// Only the heartbeat goroutine uses these fields, once it has started.
+	uncertain bool // A registration had an unknown outcome, and may still be in flight.
+	replaced  bool // Another process has registered the same instance.
+}
+
+// Register registers an instance, which gets traffic at once. If its heartbeats stop, it gets none after the TTL, which
+// is one second to one day.
+func (c *Client) Register(ctx context.Context, instance Instance, ttl time.Duration) (*Registration, error) {
+	if ttl < time.Second || ttl > day {
+		return nil, invalid("TTL", ttl.String(), "one second to one day")
+	}
+	message, err := instance.toProto()
+	if err != nil {
+		return nil, err
+	}
+	message.TtlMs = ttl.Milliseconds()
+	r := &Registration{
+		client: c, instance: message, ttl: ttl, deregistered: release{done: make(chan struct{})},
+		ref: &pb.InstanceRef{Service: message.Service, Node: message.Node, Id: message.Id, Registration: fmt.Sprintf("%016x", rand.Uint64())},
+	}
+	sent := time.Now()
+	if err := r.register(ctx); err != nil {
+		if r.uncertain {
+			c.spawn(func() { _ = r.deregister() }) // If this fails too, the instance expires.
+		}
+		return nil, err
+	}
+	r.ctx, r.cancel = context.WithCancelCause(c.ctx)
+	if !c.spawn(func() { r.run(sent) }) {
+		return nil, &Error{Code: ErrClosed, Message: "the client is closed; the instance will expire", unknown: true}
+	}
+	return r, nil
+}
+
+// Context returns a context that ends when the heartbeats stop: on deregistration, or when the cluster refuses a token
+// that cannot be replaced. context.Cause returns the reason.
+func (r *Registration) Context() context.Context { return r.ctx }
+
+// Drain stops new traffic to the instance, waits for the grace period, and deregisters the instance. Keep serving
+// until it returns. The instance is also deregistered if a step fails or ctx ends.
+func (r *Registration) Drain(ctx context.Context, grace time.Duration) error {
+	r.draining.Store(true)
+	_, err := write(ctx, r.client.callsWithin(r.ttl), func(conn caller, id *pb.OperationId) (*pb.UpdateInstanceResponse, error) {
+		request := &pb.UpdateInstanceRequest{Namespace: conn.namespace, Operation: id, Ref: r.ref, Draining: proto.Bool(true)}
+		return pb.NewDiscoveryClient(conn).UpdateInstance(ctx, request)
+	})
+	if err == nil || errors.Is(err, codeInstanceNotFound) {
+		err = nil
+		r.client.sleep(ctx, grace)
+	}
+	return cmp.Or(r.Deregister(ctx), err)
+}
+
+// Deregister stops the heartbeats and removes the instance. If ctx ends, the request goes on in the background. If the
+// request fails, the instance expires.
+func (r *Registration) Deregister(ctx context.Context) error {
+	r.cancel(closedError("registration"))
+	return r.deregistered.wait(ctx)
+}
+
+func (r *Registration) run(registered time.Time) {
+	c := r.client
+	due := registered.Add(renewalInterval(r.ttl))
+	for failures := 0; c.sleep(r.ctx, time.Until(due)); {
+		due = time.Now().Add(renewalInterval(r.ttl))
+		switch err := r.heartbeat(); {
+		case err == nil || r.ctx.Err() != nil:
+			failures = 0
+		case errors.Is(err, ErrUnauthenticated) && !c.transient(err):
+			c.log.Error("store: heartbeats stopped", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
+			r.cancel(err)
+		default:
+			if failures++; failures == 1 {
+				c.log.Warn("store: heartbeat failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
+			}
+			due = time.Now().Add(backoff(failures, time.Second))
+		}
+	}
+	r.deregistered.finish(r.deregister())
+}
+
+func (r *Registration) heartbeat() error {
+	c := r.client
+	request := &pb.HeartbeatRequest{Namespace: c.namespace, Refs: []*pb.InstanceRef{r.ref}}
+	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl)).Heartbeat(r.ctx, request)
+	if err != nil || len(reply.Outcomes) != 1 {
+		return err
+	}
+	// The other process keeps the instance. When it has gone, the outcome becomes UNKNOWN.
+	replaced := reply.Outcomes[0] == pb.HeartbeatOutcome_HEARTBEAT_OUTCOME_REPLACED
+	if replaced && !r.replaced {
+		c.log.Warn("store: another process has registered this instance", "service", r.ref.Service, "instance", r.ref.Id)
+	}
+	r.replaced = replaced
+	if reply.Outcomes[0] == pb.HeartbeatOutcome_HEARTBEAT_OUTCOME_UNKNOWN {
+		return r.register(r.ctx)
+	}
+	return nil
+}
+
+// register sends the registration. It does so again if Drain was called meanwhile, whose update it may have overwritten.
+func (r *Registration) register(ctx context.Context) error {
+	for {
+		instance := proto.Clone(r.instance).(*pb.Instance)
+		instance.Draining = r.draining.Load()
+		_, err := write(ctx, r.client.callsWithin(r.ttl), func(conn caller, id *pb.OperationId) (*pb.RegisterResponse, error) {
+			request := &pb.RegisterRequest{Namespace: conn.namespace, Operation: id, Instance: instance, Registration: r.ref.Registration}
+			return pb.NewDiscoveryClient(conn).Register(ctx, request)
+		})
+		r.uncertain = r.uncertain || errors.Is(err, ErrOutcomeUnknown)
+		if instance.Draining == r.draining.Load() {
+			return err
+		}
+	}
+}
+
+// deregister removes the instance. An uncertain registration may arrive later, until a write has acknowledged its
+// operation id. The first request does that, unless an older write is in flight, and the second removes a registration
+// that arrived just before. An instance that escapes both gets no heartbeats, and expires.
+func (r *Registration) deregister() error {
+	ctx := context.Background()
+	send := func(conn caller, id *pb.OperationId) (*pb.DeregisterResponse, error) {
+		return pb.NewDiscoveryClient(conn).Deregister(ctx, &pb.DeregisterRequest{Namespace: conn.namespace, Operation: id, Ref: r.ref})
+	}
+	_, err := write(ctx, r.client.callsWithin(r.ttl), send)
+	if r.uncertain {
+		_, _ = write(ctx, r.client.callsWithin(r.ttl), send)
+	}
+	return err
+}

@@ -1,0 +1,143 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	pb "store.dev/store/storev1"
+)
+
+// Service is a live list of the instances of a service that may get traffic. It keeps the last list during an outage.
+// The maps and tags of its instances are shared, so do not modify them.
+type Service struct {
+	stream  *resumable
+	name    string
+	usable  atomic.Pointer[weighted[Instance]]
+	changed chan struct{}
+	state   *serviceState // Never a partial snapshot. Only the stream's goroutine uses it.
+}
+
+// SubscribeService subscribes to a service, which need not exist yet. It returns when the list has arrived.
+func (c *Client) SubscribeService(ctx context.Context, name string) (*Service, error) {
+	s := &Service{
+		stream: c.newResumable(fmt.Sprintf("subscription to service %.200q", name)),
+		name:   name, changed: make(chan struct{}, 1), state: newServiceState(),
+	}
+	if err := s.stream.start(ctx, s.run); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Instances returns the current list, sorted by node and id.
+func (s *Service) Instances() []Instance { return slices.Clone(s.usable.Load().items) }
+
+// Next returns the current list. After the first call, it waits for a change of the service, which may leave the list
+// as it was. It fails if the subscription has ended.
+func (s *Service) Next(ctx context.Context) ([]Instance, error) {
+	if _, err := receive(ctx, s.stream, s.changed); err != nil {
+		return nil, err
+	}
+	return s.Instances(), nil
+}
+
+// Pick chooses from the current list in proportion to the weights, or fails with [ErrNoInstances]. It never blocks.
+func (s *Service) Pick() (Instance, error) {
+	if instance, ok := s.usable.Load().pick(); ok {
+		return instance, nil
+	}
+	return Instance{}, errorf(ErrNoInstances, "service %s has no instance that is healthy and not draining", s.name)
+}
+
+// Context returns a context that ends when the list is no longer updated. context.Cause returns the reason.
+func (s *Service) Context() context.Context { return s.stream.ctx }
+
+// Close ends the subscription.
+func (s *Service) Close() { s.stream.close() }
+
+func (s *Service) run(ctx context.Context, m *member, responded func()) error {
+	c := s.stream.client
+	request := &pb.WatchServicesRequest{
+		Namespace: c.namespace, Scope: &pb.WatchServicesRequest_Service{Service: s.name}, AtLeastRevision: c.revision.Load(),
+	}
+	if s.state.checksum != 0 {
+		request.Known = []*pb.KnownService{{Service: s.name, Revision: s.state.summary.GetLastChangeRevision(), Checksum: s.state.checksum}}
+	}
+	sub, err := s.stream.subscribe(ctx, m, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Services{Services: request}})
+	if err != nil {
+		return err
+	}
+	defer sub.close()
+	for state := newServiceState(); s.stream.err() == nil; {
+		update, err := sub.next(ctx, nil)
+		if err != nil {
+			return err
+		}
+		responded()
+		message := update.GetServices()
+		if len(message.GetResumed()) > 0 {
+			*state = serviceState{maps.Clone(s.state.instances), s.state.summary, s.state.checksum}
+		}
+		state.apply(message)
+		if message.GetComplete() {
+			s.state = state
+		}
+		if s.state == state {
+			c.observeRevision(message.GetRevision())
+			s.usable.Store(newWeighted(state.usable(), func(i Instance) int { return i.Weight }))
+			replace(s.changed, struct{}{})
+			s.stream.establish()
+		}
+	}
+	return s.stream.err()
+}
+
+type instanceKey struct{ node, id string }
+
+// serviceState holds all instances of a service, whatever their health.
+type serviceState struct {
+	instances map[instanceKey]*pb.InstanceState
+	summary   *pb.ServiceSummary
+	checksum  uint64 // Identifies this state to a member; 0 if a subscription cannot resume from it.
+}
+
+func newServiceState() *serviceState {
+	return &serviceState{instances: map[instanceKey]*pb.InstanceState{}}
+}
+
+func (s *serviceState) apply(message *pb.WatchServicesResponse) {
+	for _, state := range message.GetInstances() {
+		s.instances[instanceKey{state.Instance.GetNode(), state.Instance.GetId()}] = state
+		s.checksum = 0
+	}
+	for _, ref := range message.GetRemoved() {
+		delete(s.instances, instanceKey{ref.Node, ref.Id})
+		s.checksum = 0
+	}
+	for _, summary := range message.GetServices() {
+		s.summary, s.checksum = summary, message.Checksum
+	}
+	if len(message.GetServicesRemoved()) > 0 {
+		*s = *newServiceState()
+	}
+}
+
+// usable applies the rules of Discovery.Resolve. While so many instances are critical that the service is protected,
+// those get traffic too, unless they have never been healthy.
+func (s *serviceState) usable() []Instance {
+	version := s.summary.GetPolicy().GetDefaultVersion()
+	var usable []Instance
+	for _, state := range s.instances {
+		starting := slices.ContainsFunc(state.Checks, (*pb.CheckState).GetNeverWell)
+		healthy := state.Status != pb.HealthStatus_HEALTH_STATUS_CRITICAL || s.summary.GetProtected() && !starting
+		if healthy && !state.Instance.Draining && (version == "" || version == state.Instance.Version) {
+			usable = append(usable, toInstance(state.Instance))
+		}
+	}
+	slices.SortFunc(usable, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID)) })
+	return usable
+}

@@ -1,0 +1,23 @@
+# shellcheck shell=bash
+# Installs the pinned tools of the scripts in this directory.
+
+peers=${STORE_PEERS:-$HOME/.cache/store-peers}
+
+# Puts the Go command $1, given as PACKAGE@VERSION, on the PATH.
+use_go_tool() {
+  local name=${1##*/} directory
+  directory=$peers/go/$(go env GOVERSION)/$name
+  [ -x "$directory/${name%@*}" ] || GOBIN=$directory CGO_ENABLED=0 go install "$1"
+  PATH=$directory:$PATH
+}
+
+# Puts the conda-forge package $1, given as NAME=VERSION, on the PATH. The installation is shared with .ci/lint.
+use_conda_tool() {
+  local directory=$peers/lint/${1/=/-}
+  if [ ! -f "$directory/installed" ]; then
+    rm -rf "$directory"
+    micromamba create -q -y -p "$directory" -c conda-forge "$1"
+    touch "$directory/installed"
+  fi
+  PATH=$directory/bin:$PATH
+}
