@@ -1,0 +1,139 @@
+"""The parts of the public classes that never wait, which the blocking and the asyncio interface share."""
+
+from collections.abc import Sequence
+
+from . import _process
+from ._config import ConfigSubscriber
+from ._errors import client_closed
+from ._instances import ServiceSubscriber
+from ._lease import LeaseKeeper
+from ._locks import LockHolder
+from ._session import Resource, Session
+from ._settings import FilePath, Metadata, Settings
+from ._values import ConfigVersion, Fence, Instance
+
+# How long an interrupted or cancelled caller waits for the rollback, which continues in the background.
+ROLLBACK_SECONDS = 1.0
+
+
+class BaseClient:
+    def __init__(
+        self,
+        endpoints: str | Sequence[str] | None = None,
+        *,
+        timeout: float | None = None,
+        namespace: str | None = None,
+        ca: FilePath | None = None,
+        server_name: str | None = None,
+        cert: FilePath | None = None,
+        key: FilePath | None = None,
+        token: str | None = None,
+    ) -> None:
+        """Creates a client, which connects at its first call.
+
+        An option that is None is read from its STORE_* variable. `timeout` is in seconds, and covers all attempts of a
+        call. `ca` is a PEM file or "system", and turns TLS on. `token` is a token or "@FILE".
+        """
+        self._settings = Settings(endpoints, timeout, namespace, ca, server_name, cert, key, token)
+        self._namespace = self._settings.namespace
+        # A forked child gets a session of its own. These two change only under the process's lock.
+        self._sessions: dict[_process.Process, Session] = {}
+        self._closed = False
+
+    @property
+    def namespace(self) -> str:
+        return self._namespace
+
+    def metadata(self) -> Metadata:
+        """Returns the current token as gRPC metadata, for a call on a generated stub."""
+        return self._settings.token.metadata()
+
+    def _session(self) -> Session:
+        process = _process.current
+        if process not in self._sessions:
+            with process.lock:
+                if self._closed:
+                    raise client_closed()
+                if process not in self._sessions:
+                    self._sessions[process] = Session(self._settings)
+        return self._sessions[process]
+
+    def _start_closing(self) -> Session | None:
+        with _process.current.lock:
+            self._closed = True
+        session = self._sessions.get(_process.current)
+        if session:
+            session.close()
+        return session
+
+    def __repr__(self) -> str:
+        return f"<Client of {','.join(self._settings.endpoints)}, namespace {self._namespace}>"
+
+
+class BaseHandle:
+    def __init__(self, resource: Resource) -> None:
+        self._resource = resource
+
+    @property
+    def error(self) -> Exception | None:
+        """The reason for which the resource was lost or has stopped for good; otherwise None."""
+        return self._resource.error
+
+    def _ended(self) -> bool:
+        self._resource.check_process()
+        return self._resource.ended
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__}: {self._resource.description}>"
+
+
+class BaseLease(BaseHandle):
+    _resource: LeaseKeeper
+
+    @property
+    def id(self) -> int:
+        """The id of the lease, for attaching keys."""
+        return self._resource.id
+
+    @property
+    def valid(self) -> bool:
+        """False after a loss or a close, and as soon as the TTL has passed without a confirmed renewal."""
+        return self._resource.valid()
+
+
+class BaseLock(BaseLease):
+    _resource: LockHolder
+
+    @property
+    def token(self) -> int:
+        """The fencing token, which is greater than that of every earlier holder."""
+        return self._resource.token
+
+    @property
+    def fence(self) -> Fence:
+        """The condition for a write that must be applied only while this lock is held."""
+        return Fence(self._resource.name, self.token)
+
+
+class BaseInstances(BaseHandle):
+    _resource: ServiceSubscriber
+
+    @property
+    def current(self) -> tuple[Instance, ...]:
+        """The instances that may get traffic, sorted by node and id."""
+        self._resource.check_process()
+        return self._resource.view[0]
+
+    def pick(self) -> Instance:
+        """Picks an instance at random, in proportion to its weight. Fails with INSTANCE_NOT_FOUND if there is none."""
+        return self._resource.pick()
+
+
+class BaseConfig(BaseHandle):
+    _resource: ConfigSubscriber
+
+    @property
+    def current(self) -> ConfigVersion | None:
+        """The last accepted version; None if there is none, or if it is a deletion."""
+        self._resource.check_process()
+        return self._resource.current

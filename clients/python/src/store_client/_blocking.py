@@ -1,0 +1,251 @@
+"""The blocking interface. It only waits; the protocol is in the modules that it shares with the asyncio interface."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Generic, TypeVar, cast
+
+import grpc
+from google.protobuf.empty_pb2 import Empty
+
+from . import _base, _kv
+from ._config import ConfigSubscriber
+from ._connection import PING, open_channel
+from ._instances import ServiceSubscriber
+from ._lease import LeaseKeeper
+from ._listener import listener
+from ._locks import LockHolder, Observer
+from ._registration import Registrar, describe
+from ._session import Feed
+from ._settings import FilePath
+from ._values import Compare, ConfigVersion, Entry, Event, Fence, Instance, Leader, Snapshot, TxnResult
+from ._watch import Watcher
+
+_T = TypeVar("_T")
+_H = TypeVar("_H", bound="_Handle")
+
+
+class _Handle(_base.BaseHandle):
+    def close(self) -> None:
+        """Closes, revokes, releases or deregisters. During an outage it logs a warning, and the resource expires."""
+        self._resource.close()
+        self._resource.changed.block(self._resource.is_closed)
+
+    def __enter__(self: _H) -> _H:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+
+class Updates(_Handle, Generic[_T]):
+    """An iterator that waits for the next update. It stops after a close, and raises a permanent failure."""
+
+    _resource: Feed[_T]
+
+    def next(self, timeout: float | None = None) -> _T:
+        """Returns the next update, or raises TimeoutError after that many seconds."""
+        while self._resource.changed.block(self._resource.readable, timeout):
+            with suppress(IndexError):
+                return self._resource.take(StopIteration)
+        raise TimeoutError(f"{self._resource.description} had no update for {timeout} seconds")
+
+    def __iter__(self) -> Iterator[_T]:
+        return self
+
+    def __next__(self) -> _T:
+        return self.next()
+
+
+class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
+    """The live instances of a service. Iterating yields the current list, and then the latest one after a change."""
+
+    _resource: ServiceSubscriber
+
+
+class Config(_base.BaseConfig, _Handle):
+    """A live configuration entry."""
+
+    def wait_failed(self, timeout: float | None = None) -> bool:
+        """Waits for a permanent failure, such as a lost permission. Returns False after a close or the timeout."""
+        self._resource.changed.block(self._ended, timeout)
+        return self.error is not None
+
+
+class Lease(_base.BaseLease, _Handle):
+    """A lease that renews itself until it is closed or lost."""
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits for the loss and returns True. Returns False after a close or the timeout."""
+        self._resource.changed.block(self._ended, timeout)
+        return self.error is not None
+
+
+class Lock(_base.BaseLock, Lease):
+    """A held lock, or the leadership of an election, with its lease."""
+
+
+class Registration(_Handle):
+    """A registered instance. The client sends its heartbeats, and registers it again if the cluster has removed it."""
+
+    _resource: Registrar
+
+    def drain(self, seconds: float) -> None:
+        """Stops new traffic, waits so that callers notice it and finish their requests, and deregisters."""
+        self._resource.drain(seconds)
+        self._resource.changed.block(self._resource.is_closed)
+
+
+def _open(handle: _H) -> _H:
+    resource = handle._resource
+    try:
+        resource.session.open(resource)
+        resource.changed.block(lambda: resource.ready or resource.ended)
+        resource.check_opened()
+        return handle
+    except BaseException:
+        resource.close()
+        resource.changed.block(resource.is_closed, _base.ROLLBACK_SECONDS)
+        raise
+
+
+class Client(_base.BaseClient):
+    """A blocking client. It is thread-safe, and also works in a forked child. Durations are in seconds."""
+
+    def get(self, key: str | bytes, *, timeout: float | None = None) -> Entry | None:
+        """Reads a key linearizably. Returns None if it does not exist."""
+        return _kv.get_result(self._session().call_blocking(_kv.GET, _kv.get_request(self._namespace, key), timeout))
+
+    def scan(self, prefix: str | bytes, *, timeout: float | None = None) -> Iterator[Entry]:
+        """Yields the keys with a prefix in order, all at one revision. The timeout applies to each page."""
+        continuation = b""
+        while True:
+            request = _kv.range_request(self._namespace, prefix, continuation)
+            response = self._session().call_blocking(_kv.RANGE, request, timeout)
+            yield from map(_kv.entry, response.result.entries)
+            if not (continuation := response.result.continuation):
+                return
+
+    def put(
+        self,
+        key: str | bytes,
+        value: str | bytes,
+        *,
+        lease: int = 0,
+        fence: Fence | None = None,
+        timeout: float | None = None,
+    ) -> int:
+        """Writes a key, and returns the revision."""
+        request = _kv.put_request(self._namespace, key, value, lease, fence)
+        response = self._session().call_blocking(_kv.PUT, request, timeout)
+        return response.header.revision
+
+    def delete(
+        self, key: str | bytes, *, prefix: bool = False, fence: Fence | None = None, timeout: float | None = None
+    ) -> int:
+        """Deletes a key or all keys with a prefix, and returns the revision."""
+        request = _kv.delete_request(self._namespace, key, prefix, fence)
+        response = self._session().call_blocking(_kv.DELETE, request, timeout)
+        return response.header.revision
+
+    def txn(
+        self,
+        compares: Sequence[Compare] = (),
+        then: _kv.Operations = (),
+        otherwise: _kv.Operations = (),
+        *,
+        fence: Fence | None = None,
+        timeout: float | None = None,
+    ) -> TxnResult:
+        """Atomically applies `then` if all compares are true, and `otherwise` if not."""
+        request = _kv.txn_request(self._namespace, compares, then, otherwise, fence)
+        return _kv.txn_result(self._session().call_blocking(_kv.TXN, request, timeout))
+
+    def watch(self, key: str | bytes, *, prefix: bool = False, revision: int = 0) -> Updates[Event]:
+        """Watches from a revision, or from now. Fails with COMPACTED if the history no longer has the next event."""
+        return _open(Updates(Watcher(self._session(), key, prefix, revision, snapshot=False)))
+
+    def mirror(self, key: str | bytes, *, prefix: bool = False) -> Updates[Snapshot | Event]:
+        """Watches, starting with a snapshot. After a compaction or a restore, it continues with a new snapshot."""
+        return _open(Updates(Watcher(self._session(), key, prefix, 0, snapshot=True)))
+
+    def lease(self, ttl: float = 15) -> Lease:
+        """Grants a lease that renews itself. Closing it deletes its keys."""
+        return _open(Lease(LeaseKeeper(self._session(), ttl)))
+
+    def lock(self, name: str, *, ttl: float = 15, wait: float | None = None) -> Lock:
+        """Acquires a lock, which is not reentrant. Fails with WAIT_TIMEOUT after `wait`; 0 tries once."""
+        return self.campaign(name, b"", ttl=ttl, wait=wait)
+
+    def campaign(self, name: str, value: str | bytes, *, ttl: float = 15, wait: float | None = None) -> Lock:
+        """Waits to become the leader of an election, and publishes a value to its observers."""
+        return _open(Lock(LockHolder(self._session(), name, value, ttl, wait)))
+
+    def observe(self, name: str) -> Updates[Leader | None]:
+        """Follows the leader of an election, which is None if there is none. A slow reader gets only the latest."""
+        return _open(Updates(Observer(self._session(), name)))
+
+    def register(
+        self,
+        service: str,
+        address: str,
+        port: int,
+        *,
+        id: str = "",
+        node: str = "",
+        ttl: float = 15,
+        weight: int = 100,
+        version: str = "",
+        zone: str = "",
+        protocol: str = "",
+        tags: Sequence[str] = (),
+        metadata: Mapping[str, str] | None = None,
+        required: bool = True,
+    ) -> Registration:
+        """Registers an instance. By default, `id` is "ADDRESS:PORT" and `node` is the host name.
+
+        With `required=False`, an outage of Store is no error, and the client registers when Store is back.
+        """
+        instance = describe(service, address, port, id, node, ttl, weight, version, zone, protocol, tags, metadata)
+        return _open(Registration(Registrar(self._session(), instance, required)))
+
+    def instances(self, service: str, *, cache: FilePath | None = None) -> Instances:
+        """Follows the instances of a service. With a `cache` directory, it also starts during an outage."""
+        return _open(Instances(ServiceSubscriber(self._session(), service, cache)))
+
+    def config(
+        self,
+        group: str,
+        name: str,
+        apply: Callable[[ConfigVersion], object] | None = None,
+        *,
+        instance: str = "",
+        labels: Mapping[str, str] | None = None,
+        cache: FilePath | None = None,
+        cache_secrets: bool = False,
+    ) -> Config:
+        """Follows a configuration entry, and returns once its current state has been delivered.
+
+        `apply` gets each version in order, on a background thread. It accepts a version by returning, and rejects
+        it by raising. Canary rules select by `instance` and `labels`. With a `cache` directory, the subscription also
+        starts during an outage.
+        """
+        callback = listener(apply, None)
+        subscriber = ConfigSubscriber(self._session(), group, name, callback, instance, labels, cache, cache_secrets)
+        return _open(Config(subscriber))
+
+    def channel(self) -> grpc.Channel:
+        """Opens a channel to a reachable member, for a generated stub. Pass `metadata()` to each call, and close it."""
+        session = self._session()
+        session.call_blocking(PING, Empty())
+        return cast(grpc.Channel, open_channel(grpc, self._settings, session.members.pick().address))
+
+    def close(self) -> None:
+        """Closes everything that this process has opened with the client, and then its connections."""
+        if session := self._start_closing():
+            session.changed.block(lambda: session.closed)
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()

@@ -1,0 +1,216 @@
+"""Unary calls with failover and idempotent retries."""
+
+import asyncio
+import os
+import random
+import threading
+import time
+from collections import OrderedDict
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Any
+
+from ._connection import PING, Connection, Method, R
+from ._errors import FINAL, RETRYABLE, TRANSPORT, UNKNOWN, StoreError
+from ._members import FORK_CHECK_SECONDS, Members
+from ._settings import DAY, Metadata, Settings, check_range
+from .v1.common_pb2 import OperationId
+
+_MAX_REQUEST_BYTES = 1536 << 10
+_MAX_WRITES_IN_FLIGHT = 4096
+# Members keep a write's response for ten minutes. A later retry could be applied a second time.
+_MAX_WRITE_SECONDS = 540.0
+# An attempt with less time would probably time out, and so turn a definite failure into an unknown outcome.
+_MIN_REMAINING_SECONDS = 0.05
+# gRPC does not tell whether a failed request was sent. A write therefore follows a ping, unless the member has
+# responded within this time. If the ping fails, the write was certainly not applied.
+_FRESH_SECONDS = 0.1
+
+# Independent of the application's seed, and different in each forked worker.
+jitter = random.SystemRandom()
+
+
+def backoff(failures: int, longest: float) -> float:
+    return min(longest, 0.025 * (1 << min(failures, 10))) * jitter.uniform(0.5, 1)
+
+
+def encode(request: Any) -> bytes:
+    encoded: bytes = request.SerializeToString()
+    if len(encoded) > _MAX_REQUEST_BYTES:
+        raise StoreError("TOO_LARGE", f"the request has {len(encoded)} bytes; the limit is {_MAX_REQUEST_BYTES}")
+    return encoded
+
+
+class _Sequencer:
+    """Numbers the writes of one client, within the window of responses that members keep (RIFL, SOSP 2015)."""
+
+    def __init__(self) -> None:
+        self._client_id = int.from_bytes(os.urandom(8), "big") or 1
+        self._lock = threading.RLock()
+        self._next = 1
+        # Deadlines by ascending sequence number. They free a number that a KeyboardInterrupt has left behind.
+        self._in_flight: OrderedDict[int, float] = OrderedDict()
+
+    def begin(self, operation: OperationId, deadline: float) -> None:
+        with self._lock:
+            while self._in_flight and next(iter(self._in_flight.values())) < time.monotonic():
+                self._in_flight.popitem(last=False)
+            lowest = next(iter(self._in_flight), self._next)
+            if self._next - lowest >= _MAX_WRITES_IN_FLIGHT:
+                raise StoreError("OVERLOADED", f"this client has {_MAX_WRITES_IN_FLIGHT} writes in flight; send fewer")
+            sequence, self._next = self._next, self._next + 1
+            self._in_flight[sequence] = deadline
+        operation.client_id, operation.sequence, operation.acknowledged_below = self._client_id, sequence, lowest
+
+    def end(self, operation: OperationId) -> None:
+        with self._lock:
+            self._in_flight.pop(operation.sequence, None)
+
+
+class Calls:
+    """Runs calls on the caller's own thread or event loop. Thread-safe."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self.members = Members(settings)
+        self.sequencer = _Sequencer()
+        # The revision of this client's latest write. Its subscriptions start no earlier.
+        self.written_revision = 0
+
+    def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
+        if not self.members.grpc_works:
+            self.members.grpc_checked.block(self.members.check_finished, FORK_CHECK_SECONDS)
+        retry = _Retry(self, method, request, timeout, DAY)
+        try:
+            while True:
+                try:
+                    connection, step, payload, seconds = retry.next_step()
+                    response: R = connection.call_blocking(step, payload, seconds, retry.metadata)
+                    if retry.succeeded(response):
+                        return response
+                except StoreError as error:
+                    time.sleep(retry.failed(error))
+        finally:
+            retry.end()
+
+    async def call(
+        self, method: Method[R], request: Any, timeout: float | None = None, attempt_limit: float = DAY
+    ) -> R:
+        if not self.members.grpc_works:
+            await self.members.grpc_checked.wait(self.members.check_finished, FORK_CHECK_SECONDS)
+        retry = _Retry(self, method, request, timeout, attempt_limit)
+        try:
+            while True:
+                try:
+                    connection, step, payload, seconds = retry.next_step()
+                    response: R = await connection.call(step, payload, seconds, retry.metadata)
+                    if retry.succeeded(response):
+                        return response
+                except StoreError as error:
+                    await asyncio.sleep(retry.failed(error))
+        finally:
+            retry.end()
+
+    def attempt_seconds(self, timeout: float, limit: float) -> float:
+        """The timeout of one attempt. It leaves time for other members, in case this one hangs."""
+        members = len(self.settings.endpoints)
+        return timeout if members == 1 else min(limit, max(0.5, timeout / min(3, members)))
+
+    @asynccontextmanager
+    async def attempt(self) -> AsyncIterator[Connection]:
+        """Provides a member that has just responded, for a stream or a lock wait, and records its failure."""
+        connection = self.members.pick()
+        try:
+            await connection.call(PING, b"", self.attempt_seconds(self.settings.timeout, 3), ())
+            yield connection
+        except StoreError as error:
+            self.members.failed(connection, error)
+            raise
+
+
+class _Retry:
+    """The retry state of one call. It does no network I/O, so blocking and asyncio calls share it."""
+
+    metadata: Metadata = ()
+    # The connection of the step in flight; None if the step failed before it was started.
+    _connection: Connection | None = None
+    _pinging = False
+    _pinged: Connection | None = None
+    _failures = 0
+    _maybe_applied = False
+    # The latest error other than a timeout, which usually explains more.
+    _cause: StoreError | None = None
+
+    def __init__(self, calls: Calls, method: Method[Any], request: Any, timeout: float | None, limit: float) -> None:
+        if timeout is None:
+            timeout = calls.settings.timeout
+        else:
+            check_range("timeout", timeout, 0.001, DAY, "seconds")
+        if method.write:
+            timeout = min(timeout, _MAX_WRITE_SECONDS)
+        self._calls = calls
+        self._method = method
+        self._request = request
+        self._deadline = time.monotonic() + timeout
+        self._attempt_seconds = calls.attempt_seconds(timeout, limit)
+
+    def next_step(self) -> tuple[Connection, Method[Any], bytes, float]:
+        """Returns the connection, method, request and timeout of the next gRPC call."""
+        calls, write = self._calls, self._method.write
+        self._connection = None
+        if write and not self._request.operation.sequence:
+            calls.sequencer.begin(self._request.operation, self._deadline)
+        payload = encode(self._request)
+        connection = self._connection = calls.members.pick()
+        now = time.monotonic()
+        seconds = min(self._attempt_seconds, self._deadline - now)
+        self._pinging = write and connection is not self._pinged and now - connection.responded_at > _FRESH_SECONDS
+        if self._pinging:
+            self.metadata = ()
+            return connection, PING, b"", seconds
+        self.metadata = calls.settings.token.metadata()
+        return connection, self._method, payload, seconds
+
+    def succeeded(self, response: Any) -> bool:
+        """Returns whether the response is the result of the call."""
+        if self._pinging:
+            self._pinged = self._connection
+            return False
+        if self._method.write:
+            self._calls.written_revision = max(self._calls.written_revision, response.header.revision)
+        return True
+
+    def failed(self, error: StoreError) -> float:
+        """Returns the delay before the next attempt, or raises the error of the call."""
+        settings = self._calls.settings
+        self._failures += 1
+        self._pinged = None
+        if self._connection:
+            self._calls.members.failed(self._connection, error)
+            self._maybe_applied |= self._method.write and not self._pinging and error.code in UNKNOWN
+        if error.code != "DEADLINE_EXCEEDED" and not (self._cause and "refused" in error.message):
+            self._cause = error
+        retries = self._failures - len(settings.endpoints)
+        delay = 0.0 if retries < 0 and error.code != "OVERLOADED" else backoff(max(0, retries), 0.5)
+        if (requested := error.details.get("retry_after_ms", "")).isdecimal():
+            delay = max(delay, float(requested) / 1000)
+        new_token = error.code == "UNAUTHENTICATED" and settings.token.metadata(0) != self.metadata
+        in_time = time.monotonic() + delay + _MIN_REMAINING_SECONDS < self._deadline
+        if in_time and (error.code in RETRYABLE or new_token):
+            return delay
+        raise self._final(error) from None
+
+    def _final(self, last: StoreError) -> StoreError:
+        code, message = last.code, last.message
+        if self._cause and self._cause.message != message:
+            message += f"; before: {self._cause}"
+        unknown = self._maybe_applied and code not in FINAL
+        if unknown and code not in UNKNOWN:
+            code, message = "OUTCOME_UNKNOWN", f"the last attempt failed with {code}: {message}"
+        elif self._method.write and not unknown and code in TRANSPORT:
+            code = "UNREACHABLE"
+        return StoreError(code, message, last.details, unknown)
+
+    def end(self) -> None:
+        if self._method.write:
+            self._calls.sequencer.end(self._request.operation)

@@ -1,0 +1,190 @@
+"""The subscription to a configuration entry."""
+
+import asyncio
+from collections import deque
+from collections.abc import Mapping
+from functools import partial
+
+from ._cache import FALLBACK_SECONDS, CacheFile
+from ._calls import jitter
+from ._errors import StoreError
+from ._listener import Callback
+from ._session import Resource, Session
+from ._settings import FilePath
+from ._subscriptions import Subscription
+from ._threads import in_thread
+from ._values import ConfigVersion
+from .v1 import config_pb2 as pb
+from .v1.subscription_pb2 import SubscriptionCommand, SubscriptionUpdate
+
+_MAX_QUEUED_VERSIONS = 1024
+_MAX_QUEUED_BYTES = 16 << 20
+_CLOSE_GRACE_SECONDS = 2.0
+
+
+class ConfigSubscriber(Resource):
+    """Receives the versions of one entry, and hands them to the application one at a time.
+
+    The shared stream cannot wait for a slow callback. When the queue is full, the subscription is cancelled instead,
+    and later resumes after the last queued version.
+    """
+
+    def __init__(
+        self,
+        session: Session,
+        group: str,
+        name: str,
+        callback: Callback,
+        instance: str,
+        labels: Mapping[str, str] | None,
+        cache: FilePath | None,
+        cache_secrets: bool,
+    ) -> None:
+        super().__init__(session, f"the subscription to {group}/{name}")
+        self.current: ConfigVersion | None = None
+        self._key = pb.ConfigKey(group=group, name=name)
+        self._instance = pb.ConfigInstance(id=instance, labels=labels)
+        self._callback = callback
+        self._cache = None if cache is None else CacheFile(cache, "config", self.namespace, group, name)
+        self._cache_secrets = cache_secrets
+        self._queue: deque[pb.ConfigEntry] = deque()
+        self._queued_bytes = 0
+        self._applying: asyncio.Task[None] | None = None
+        # The last queued version: 0 if the entry does not exist, and None until a member has told.
+        self._known: int | None = None
+        self._revision = 0
+        self._subscription: Subscription | None = None
+        # Whether that subscription has sent its snapshot. A member may refuse an earlier acknowledgement.
+        self._in_step = False
+        # The last accepted version, and the last rejection after it.
+        self._accepted: pb.ConfigAck | None = None
+        self._rejected: pb.ConfigAck | None = None
+        self._ack_delay = 0.0
+        self._ack_timer: asyncio.TimerHandle | None = None
+
+    async def run(self) -> None:
+        saved = await in_thread(partial(self._cache.read, pb.ConfigEntry)) if self._cache else None
+        if saved is not None and saved.secret and not self._cache_secrets:
+            saved = None
+        self.spawn(partial(self._deliver, saved))
+        await self.keep_streaming(self._stream, 0 if saved is None else FALLBACK_SECONDS + 1)
+
+    async def _stream(self) -> None:
+        if self._is_full():
+            await self.changed.wait(lambda: not self._queue)
+        request = pb.ConfigSubscription(
+            namespace=self.namespace,
+            instance=self._instance,
+            entries=[self._key],
+            known=[pb.ConfigKnown(key=self._key, version=self._known)] if self._known else [],
+            with_json=True,
+            at_least_revision=max(self._revision, self.session.written_revision),
+            serializable=self._known is not None,
+        )
+        self._in_step = False
+        self._subscription = self.session.subscriptions.start(SubscriptionCommand(config=request), self._receive)
+        await self._subscription.wait()
+
+    def can_retry(self, error: StoreError) -> bool:
+        # A member refuses an acknowledgement that crosses the removal of the entry, as when a canary is aborted.
+        return super().can_retry(error) or (error.code == "INVALID_ARGUMENT" and self._in_step)
+
+    def _is_full(self) -> bool:
+        return len(self._queue) >= _MAX_QUEUED_VERSIONS or self._queued_bytes >= _MAX_QUEUED_BYTES
+
+    def _receive(self, update: SubscriptionUpdate) -> None:
+        message = update.config
+        self.connected()
+        self._revision = max(self._revision, message.header.revision)
+        self._ack_delay = min(message.ack_delay_ms / 1000, 1)
+        for change in message.changes:
+            self._enqueue(change.entry)
+        if message.in_step:
+            if self._known is None:
+                self._enqueue(pb.ConfigEntry(key=self._key, deleted=True))
+            self._in_step = True
+            self._acknowledge()  # A new member does not know which version this instance runs.
+        if self._subscription and self._is_full():
+            self._subscription.end()
+
+    def _enqueue(self, entry: pb.ConfigEntry) -> None:
+        if entry.version != self._known:
+            self._known = entry.version
+            # A part of a message keeps the whole message in memory, so it is copied.
+            self._queue.append(pb.ConfigEntry.FromString(entry.SerializeToString()))
+            self._queued_bytes += entry.ByteSize()
+            self.changed.notify()
+
+    async def _deliver(self, saved: pb.ConfigEntry | None) -> None:
+        if saved is not None and not await self.changed.wait(lambda: self._queue, FALLBACK_SECONDS):
+            self.warn("starts from its cache", "no member has responded")
+            self.connected()
+            await self._apply(saved, cached=True)
+            self.set_ready()
+        while True:
+            await self.changed.wait(lambda: self._queue)
+            entry = self._queue.popleft()
+            self._queued_bytes -= entry.ByteSize()
+            # Shielded, so that a version that is accepted just before a close still reaches the cache.
+            self._applying = self.session.spawn(self._apply(entry, cached=False))
+            await asyncio.shield(self._applying)
+            if not self.ready and self._rejected and saved is not None and saved.version != entry.version:
+                # A restarted application then has the same version as those that kept running.
+                await self._apply(saved, cached=True)
+            self.set_ready()
+
+    async def _apply(self, entry: pb.ConfigEntry, *, cached: bool) -> None:
+        version = ConfigVersion(
+            group=self._key.group,
+            name=self._key.name,
+            version=entry.version,
+            deleted=entry.deleted or not entry.version,
+            secret=entry.secret,
+            cached=cached,
+            content=entry.content.decode(),
+            _json=entry.json or entry.json_documents,
+        )
+        failure = None if self._runs(version) else await self._callback(version)
+        if failure is not None:
+            reason = _reason(failure, entry.secret)
+            self.warn(f"rejected version {entry.version}", reason)
+            if not cached:
+                self._rejected = pb.ConfigAck(key=self._key, version=entry.version, failure=reason)
+                self._acknowledge()
+            return
+        self.current = None if version.deleted else version
+        if cached:
+            return
+        if self._cache:
+            await in_thread(partial(self._cache.write, None if entry.secret and not self._cache_secrets else entry))
+        self._accepted, self._rejected = pb.ConfigAck(key=self._key, version=entry.version), None
+        if not self._ack_timer:
+            delay = self._ack_delay * jitter.uniform(0.5, 1)
+            self._ack_timer = asyncio.get_running_loop().call_later(delay, self._acknowledge)
+
+    def _runs(self, version: ConfigVersion) -> bool:
+        """Whether the version only confirms the state with which the application has started."""
+        current = self.current
+        if current is None:
+            return version.deleted
+        return current.cached and (current.version, current.content) == (version.version, version.content)
+
+    def _acknowledge(self) -> None:
+        if self._ack_timer:
+            self._ack_timer.cancel()
+            self._ack_timer = None
+        for ack in (self._accepted, self._rejected):
+            if ack and ack.version and self._subscription and self._in_step and self._known:
+                self._subscription.send(SubscriptionCommand(ack=ack))
+
+    async def release(self) -> None:
+        # The wait is limited, because the callback may be blocked, or may itself be closing the subscription.
+        if self._applying:
+            await asyncio.wait([self._applying], timeout=_CLOSE_GRACE_SECONDS)
+            self._applying.cancel()
+
+
+def _reason(failure: BaseException, secret: bool) -> str:
+    """Describes a rejection within the member's limit. Parsers quote their input, so a secret gets only the type."""
+    text = type(failure).__name__ if secret else f"{type(failure).__name__}: {failure}"
+    return "".join(character if character.isprintable() else " " for character in text[:500])

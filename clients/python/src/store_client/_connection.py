@@ -1,0 +1,184 @@
+"""The transport to one member: unary calls and streams, without retries.
+
+Everything uses gRPC's thread-based channels. Those of grpc.aio belong to one event loop, and do not survive a fork.
+"""
+
+import asyncio
+import math
+import queue
+import time
+from collections import deque
+from collections.abc import Callable
+from functools import partial
+from typing import Any, Generic, TypeVar
+
+import grpc
+from google.protobuf.empty_pb2 import Empty
+from google.protobuf.message import Message
+
+from ._errors import StoreError
+from ._process import Process
+from ._settings import Metadata, Settings
+from ._status import translate
+from ._threads import Signal, wake
+
+R = TypeVar("R", bound=Message)
+
+_OPTIONS = {
+    # Only this client knows which retries are safe.
+    "grpc.enable_retries": 0,
+    "grpc.service_config_disable_resolution": 1,
+    "grpc.enable_http_proxy": 0,
+    # A new channel must not inherit the socket or the backoff of another one.
+    "grpc.use_local_subchannel_pool": 1,
+    "grpc.max_reconnect_backoff_ms": 1000,
+    "grpc.max_receive_message_length": 17 << 20,
+    "grpc.max_metadata_size": 1 << 20,
+    "grpc.keepalive_time_ms": 10_000,
+    "grpc.keepalive_timeout_ms": 10_000,
+    "grpc.http2.ping_timeout_ms": 10_000,
+    "grpc.http2.max_pings_without_data": 0,
+    # A fixed flow control window bounds the memory of a stream that is not being read.
+    "grpc.http2.bdp_probe": 0,
+    "grpc.http2.lookahead_bytes": 1 << 20,
+}
+
+
+class Method(Generic[R]):
+    """A gRPC method. A `write` takes an operation id. A `long_lived` call waits for other clients' actions."""
+
+    def __init__(self, name: str, response: type[R], *, write: bool = False, long_lived: bool = False) -> None:
+        self.path = name if name.startswith("/") else f"/store.v1.{name}"
+        self.parse: Callable[[bytes], R] = response.FromString
+        self.write = write
+        self.long_lived = long_lived
+
+
+# A member responds to this without a leader, and without checking permissions.
+PING = Method("/grpc.health.v1.Health/Check", Empty)
+
+
+def open_channel(api: Any, settings: Settings, address: str) -> Any:
+    """Creates a channel with `api`, which is the module grpc or grpc.aio."""
+    options: list[tuple[str, int | str]] = list(_OPTIONS.items())
+    if not settings.tls:
+        return api.insecure_channel(f"dns:///{address}", options)
+    if settings.server_name:
+        options.append(("grpc.ssl_target_name_override", settings.server_name))
+    credentials = grpc.ssl_channel_credentials(settings.ca, settings.key, settings.cert)
+    return api.secure_channel(f"dns:///{address}", credentials, options)
+
+
+class Connection:
+    """The channels to one member. Thread-safe. Once `retired` is set, the client replaces it with a new one."""
+
+    def __init__(self, process: Process, settings: Settings, address: str) -> None:
+        self.process = process
+        self.address = address
+        self.responded_at = -math.inf
+        self.retired: str | None = None
+        self._tls = settings.tls
+        # Long-lived calls get a socket of their own, so that they cannot use up the member's limit of streams for
+        # heartbeats and requests. A channel connects at its first call.
+        self._channels = {kind: open_channel(grpc, settings, address) for kind in (False, True)}
+        self._callables: dict[object, Any] = {}
+        process.used_grpc = True
+        process.connection_closers.add(self.close)
+
+    def _unary(self, method: Method[R]) -> Any:
+        found = self._callables.get(method)
+        if found is None:
+            found = self._callables[method] = self._channels[method.long_lived].unary_unary(method.path)
+        return found
+
+    def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
+        try:
+            response = self._unary(method)(request, timeout, metadata)
+        except (grpc.RpcError, ValueError) as error:
+            raise self.translate(error) from None
+        self.responded_at = time.monotonic()
+        return method.parse(response)
+
+    async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
+        done = asyncio.get_running_loop().create_future()
+        try:
+            call = self._unary(method).future(request, timeout, metadata)
+            call.add_done_callback(partial(wake, done))
+            try:
+                await done
+            except asyncio.CancelledError:
+                call.cancel()
+                raise
+            response = call.result()
+        except (grpc.RpcError, ValueError) as error:
+            raise self.translate(error) from None
+        self.responded_at = time.monotonic()
+        return method.parse(response)
+
+    def stream(self, method: Method[R], requests: "queue.SimpleQueue[bytes | None]", metadata: Metadata) -> "Stream[R]":
+        """Opens a stream that sends the requests in the queue, until it finds None."""
+        try:
+            start = self._channels[method.long_lived].stream_stream(method.path)
+            return Stream(self, method, start(iter(requests.get, None), metadata=metadata), requests)
+        except (grpc.RpcError, ValueError) as error:
+            raise self.translate(error) from None
+
+    def translate(self, error: Exception) -> StoreError:
+        responded = self.responded_at > -math.inf
+        if not isinstance(error, grpc.RpcError):
+            if not self.retired:
+                raise error
+            return StoreError("UNREACHABLE", self.retired)  # gRPC refuses to start a call on a closed channel.
+        if self.retired and error.code() == grpc.StatusCode.CANCELLED:
+            return StoreError("CONNECTION_LOST" if responded else "UNREACHABLE", self.retired)
+        return translate(error, self.address, tls=self._tls, responded=responded)
+
+    def close(self) -> None:
+        """Fails all calls and streams in flight. It may block briefly."""
+        self.retired = self.retired or f"{self.address}: the client closed the connection"
+        for channel in self._channels.values():
+            channel.close()
+        self.process.connection_closers.discard(self.close)
+
+
+class Stream(Generic[R]):
+    """A stream. Its thread reads one response ahead, so flow control makes the member wait for the reader."""
+
+    def __init__(
+        self, connection: Connection, method: Method[R], call: Any, requests: "queue.SimpleQueue[bytes | None]"
+    ) -> None:
+        self._connection = connection
+        self._method = method
+        self._call = call
+        self._requests = requests
+        self._received: deque[bytes | StoreError] = deque()
+        self._changed = Signal()
+        call.add_callback(self._changed.notify)
+        connection.process.start_thread(self._receive)
+
+    def _receive(self) -> None:
+        end = StoreError("CONNECTION_LOST", f"{self._connection.address}: the member closed the stream")
+        try:
+            for response in self._call:
+                self._received.append(response)
+                self._changed.notify()
+                self._changed.block(lambda: not self._received or self._call.done())
+        except (grpc.RpcError, ValueError) as error:
+            end = self._connection.translate(error)
+        finally:
+            self._requests.put(None)
+            self._received.append(end)
+            self._changed.notify()
+
+    async def read(self) -> R:
+        """Returns the next response. The end of the stream is an error, because none of them should end."""
+        await self._changed.wait(lambda: self._received)
+        response = self._received.popleft()
+        self._changed.notify()
+        if isinstance(response, StoreError):
+            raise response
+        return self._method.parse(response)
+
+    def close(self) -> None:
+        self._call.cancel()
+        self._changed.notify()

@@ -1,0 +1,106 @@
+"""Builds the requests of the key-value service, and converts its responses."""
+
+from collections.abc import Sequence
+
+from ._connection import Method
+from ._values import Compare, Delete, Entry, Fence, Get, Put, TxnResult
+from .v1 import kv_pb2 as pb
+from .v1.common_pb2 import KeySelector, KeyValue, LockGuard
+
+GET = Method("KV/Get", pb.GetResponse)
+RANGE = Method("KV/Range", pb.RangeResponse)
+PUT = Method("KV/Put", pb.PutResponse, write=True)
+DELETE = Method("KV/Delete", pb.DeleteResponse, write=True)
+TXN = Method("KV/Txn", pb.TxnResponse, write=True)
+
+Operations = Sequence[Put | Delete | Get]
+
+_OPERATORS = {
+    "==": pb.Compare.OPERATOR_EQUAL,
+    "!=": pb.Compare.OPERATOR_NOT_EQUAL,
+    "<": pb.Compare.OPERATOR_LESS,
+    "<=": pb.Compare.OPERATOR_LESS_OR_EQUAL,
+    ">": pb.Compare.OPERATOR_GREATER,
+    ">=": pb.Compare.OPERATOR_GREATER_OR_EQUAL,
+}
+_TARGETS = ("value", "version", "create_revision", "mod_revision", "lease")
+
+
+def to_bytes(data: object) -> bytes:
+    if isinstance(data, str):
+        return data.encode()
+    if isinstance(data, bytes):
+        return data
+    raise TypeError(f"a key or a value must be str or bytes, not {type(data).__name__}")
+
+
+def selector(key: str | bytes, prefix: bool = False) -> KeySelector:
+    return KeySelector(prefix=to_bytes(key)) if prefix else KeySelector(key=to_bytes(key))
+
+
+def entry(found: KeyValue) -> Entry:
+    return Entry(found.key, found.value, found.version, found.create_revision, found.mod_revision, found.lease_id)
+
+
+def get_request(namespace: str, key: str | bytes) -> pb.GetRequest:
+    return pb.GetRequest(namespace=namespace, key=to_bytes(key))
+
+
+def get_result(response: pb.GetResponse) -> Entry | None:
+    return entry(response.entry) if response.HasField("entry") else None
+
+
+def range_request(namespace: str, prefix: str | bytes, continuation: bytes) -> pb.RangeRequest:
+    return pb.RangeRequest(namespace=namespace, range=pb.Range(keys=selector(prefix, True), continuation=continuation))
+
+
+def put_request(namespace: str, key: str | bytes, value: str | bytes, lease: int, fence: Fence | None) -> pb.PutRequest:
+    put = pb.Put(key=to_bytes(key), value=to_bytes(value), lease_id=lease, required_locks=_guards(fence))
+    return pb.PutRequest(namespace=namespace, put=put)
+
+
+def delete_request(namespace: str, key: str | bytes, prefix: bool, fence: Fence | None) -> pb.DeleteRequest:
+    delete = pb.Delete(keys=selector(key, prefix), required_locks=_guards(fence))
+    return pb.DeleteRequest(namespace=namespace, delete=delete)
+
+
+def txn_request(
+    namespace: str, compares: Sequence[Compare], then: Operations, otherwise: Operations, fence: Fence | None
+) -> pb.TxnRequest:
+    txn = pb.Txn(
+        compares=map(_compare, compares),
+        then=map(_operation, then),
+        otherwise=map(_operation, otherwise),
+        required_locks=_guards(fence),
+    )
+    return pb.TxnRequest(namespace=namespace, txn=txn)
+
+
+def txn_result(response: pb.TxnResponse) -> TxnResult:
+    reads = [result.range.entries for result in response.result.results if result.HasField("range")]
+    entries = tuple(entry(found[0]) if found else None for found in reads)
+    return TxnResult(response.result.succeeded, response.header.revision, entries)
+
+
+def _guards(fence: Fence | None) -> list[LockGuard]:
+    return [] if fence is None else [LockGuard(name=fence.lock, token=fence.token)]
+
+
+def _compare(compare: Compare) -> pb.Compare:
+    if compare.target not in _TARGETS or compare.operator not in _OPERATORS:
+        raise ValueError(f"a compare needs one of the targets {_TARGETS} and one of the operators {tuple(_OPERATORS)}")
+    message = pb.Compare(keys=selector(compare.key), operator=_OPERATORS[compare.operator])
+    operand = to_bytes(compare.operand) if compare.target == "value" else compare.operand
+    setattr(message, "lease_id" if compare.target == "lease" else compare.target, operand)
+    return message
+
+
+def _operation(operation: Put | Delete | Get) -> pb.TxnOp:
+    match operation:
+        case Put(key, value, lease=lease):
+            return pb.TxnOp(put=pb.Put(key=to_bytes(key), value=to_bytes(value), lease_id=lease))
+        case Delete(key, prefix=prefix):
+            return pb.TxnOp(delete=pb.Delete(keys=selector(key, prefix)))
+        case Get(key):
+            return pb.TxnOp(range=pb.Range(keys=selector(key)))
+    raise TypeError(f"an operation must be Put, Delete or Get, not {type(operation).__name__}")

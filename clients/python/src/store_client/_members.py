@@ -1,0 +1,113 @@
+"""Chooses the member for each attempt, and detects members that hang."""
+
+import time
+from contextlib import suppress
+
+import grpc
+
+from . import _process
+from ._connection import PING, Connection, open_channel
+from ._errors import RETRYABLE, TRANSPORT, StoreError, client_closed
+from ._settings import Settings
+from ._threads import Signal
+
+_PING_SECONDS = 2.0
+_AVOID_HUNG_SECONDS = 5.0
+_AVOID_UNREACHABLE_SECONDS = 1.0
+FORK_CHECK_SECONDS = 10.0
+
+
+class Members:
+    """The connections of one client. It stays with a member until that member fails. Thread-safe."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.process = _process.current
+        self.closed = False
+        self._settings = settings
+        # These two change only under the process's lock.
+        self._preferred = settings.endpoints[0]
+        self._connections: dict[str, Connection] = {}
+        self._avoid_until = dict.fromkeys(settings.endpoints, 0.0)
+        self._suspects: set[Connection] = set()
+        # In a forked child, no caller enters gRPC until a thread that can be abandoned has returned from it.
+        self.grpc_works = self.process.parent is None
+        self.grpc_checked = Signal()
+        if not self.grpc_works and not self.process.broken:
+            self.process.start_thread(self._check_grpc)
+
+    def _check_grpc(self) -> None:
+        with open_channel(grpc, self._settings, self._preferred) as channel, suppress(grpc.RpcError):
+            channel.unary_unary(PING.path).future(b"", 0.2).result()
+        self.grpc_works = True
+        self.grpc_checked.notify()
+
+    def check_finished(self) -> bool:
+        return self.grpc_works or self.process.broken
+
+    def pick(self) -> Connection:
+        connection = self._connections.get(self._preferred)
+        if connection and not connection.retired:
+            return connection
+        with self.process.lock:
+            if self.closed or self.process.exiting:
+                raise client_closed()
+            self.process.broken = not self.grpc_works
+            if self.process.broken:
+                raise RuntimeError(_process.FORK_ADVICE)
+            connection = self._connections.get(self._preferred)
+            if not connection or connection.retired:
+                connection = Connection(self.process, self._settings, self._preferred)
+                self._connections[self._preferred] = connection
+            return connection
+
+    def failed(self, connection: Connection, error: StoreError) -> None:
+        """Records a failure, and moves to the next member if that may help."""
+        if error.code not in RETRYABLE or error.code == "QUOTA_RATE":
+            return
+        with self.process.lock:
+            address, move = connection.address, True
+            if connection.retired:
+                # A connection that was closed for a fork says nothing about its member.
+                move = self._avoid_until[address] > time.monotonic()
+            elif error.code == "UNREACHABLE":
+                # The next attempt gets a new channel, which connects at once instead of after gRPC's backoff.
+                self._avoid_until[address] = time.monotonic() + _AVOID_UNREACHABLE_SECONDS
+                connection.retired = error.message
+                self.process.start_thread(connection.close)
+            elif error.code == "CONNECTION_LOST":
+                connection.responded_at = min(connection.responded_at, 0)
+            elif error.code == "DEADLINE_EXCEEDED" and len(self._avoid_until) > 1 and connection not in self._suspects:
+                self._avoid_until[address] = time.monotonic() + _AVOID_HUNG_SECONDS
+                self._suspects.add(connection)
+                self.process.start_thread(lambda: self._examine(connection))
+            if move and address == self._preferred:
+                self._preferred = self._after(address)
+
+    def _after(self, address: str) -> str:
+        endpoints = self._settings.endpoints
+        start = endpoints.index(address) + 1
+        candidates = endpoints[start:] + endpoints[:start]
+        return next((other for other in candidates if self._avoid_until[other] <= time.monotonic()), candidates[0])
+
+    def _examine(self, connection: Connection) -> None:
+        """Closes the connection of a hung member, which moves its streams and lock waits to another one.
+
+        A timeout alone proves nothing: the caller's deadline may be short, or the member may wait for a hung leader.
+        """
+        started = time.monotonic()
+        hung = False
+        try:
+            connection.call_blocking(PING, b"", _PING_SECONDS, ())
+        except StoreError as error:
+            hung = error.code in TRANSPORT and connection.responded_at < started
+        self._avoid_until[connection.address] = time.monotonic() + _AVOID_HUNG_SECONDS if hung else 0
+        if hung:
+            connection.retired = f"{connection.address}: the member does not respond"
+            connection.close()
+        self._suspects.discard(connection)
+
+    def close(self) -> None:
+        with self.process.lock:
+            self.closed = True
+        for connection in self._connections.values():
+            connection.close()

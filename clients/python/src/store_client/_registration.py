@@ -1,0 +1,151 @@
+"""Registration of a service instance, with heartbeats."""
+
+import asyncio
+import os
+import socket
+import time
+from collections.abc import Mapping, Sequence
+
+from ._calls import backoff
+from ._connection import Method
+from ._errors import RETRYABLE, StoreError
+from ._lease import renewal_attempt, renewal_interval
+from ._session import Resource, Session
+from ._settings import DAY, check_range
+from .v1 import discovery_pb2 as pb
+
+_REGISTER = Method("Discovery/Register", pb.RegisterResponse, write=True)
+_DEREGISTER = Method("Discovery/Deregister", pb.DeregisterResponse, write=True)
+_UPDATE = Method("Discovery/UpdateInstance", pb.UpdateInstanceResponse, write=True)
+_HEARTBEAT = Method("Discovery/Heartbeat", pb.HeartbeatResponse)
+
+_OPTIONAL_WAIT_SECONDS = 2.0
+
+
+def describe(
+    service: str,
+    address: str,
+    port: int,
+    id: str,
+    node: str,
+    ttl: float,
+    weight: int,
+    version: str,
+    zone: str,
+    protocol: str,
+    tags: Sequence[str],
+    metadata: Mapping[str, str] | None,
+) -> pb.Instance:
+    check_range("port", port, 1, 65535)
+    check_range("ttl", ttl, 1, DAY, "seconds")
+    check_range("weight", weight, 1, 6_553_500)
+    if isinstance(tags, str):
+        raise TypeError("tags must be a list of strings, not one string")
+    # The default identity is the same after a restart, so that an operator's drain still applies.
+    return pb.Instance(
+        service=service,
+        node=node or socket.gethostname(),
+        id=id or f"{address}:{port}",
+        address=address,
+        ports=[pb.Port(number=port, protocol=protocol)],
+        ttl_ms=round(ttl * 1000),
+        weight=weight,
+        version=version,
+        zone=zone,
+        tags=tags,
+        metadata=metadata,
+    )
+
+
+class Registrar(Resource):
+    """Keeps an instance registered.
+
+    Every request names this registration. It therefore affects neither a process that has since registered the same
+    instance, nor an operator's drain.
+    """
+
+    def __init__(self, session: Session, instance: pb.Instance, required: bool) -> None:
+        super().__init__(session, f"instance {instance.id} of {instance.service}")
+        self._instance = instance
+        self._required = required
+        self._ref = pb.InstanceRef(
+            service=instance.service, node=instance.node, id=instance.id, registration=os.urandom(16).hex()
+        )
+        self._ttl = instance.ttl_ms / 1000
+        self._attempt = renewal_attempt(self._ttl)
+        # Orders a drain and a repeated registration, which could otherwise undo it.
+        self._writing = asyncio.Lock()
+        self._registered = False
+        # The number of registration requests that may still reach the cluster.
+        self._unsettled = 0
+
+    async def run(self) -> None:
+        try:
+            await self._register(None if self._required else _OPTIONAL_WAIT_SECONDS)
+        except StoreError as error:
+            if self._required or error.code not in RETRYABLE:
+                raise
+        self.set_ready()
+        failures = 0
+        due = time.monotonic() + (renewal_interval(self._ttl) if self._registered else 0)
+        while True:
+            await asyncio.sleep(due - time.monotonic())
+            due = time.monotonic() + renewal_interval(self._ttl)
+            try:
+                await self._heartbeat()
+                failures = 0
+            except StoreError as error:
+                if error.code in ("INVALID_ARGUMENT", "TOO_LARGE", "CANCELED"):
+                    raise
+                if not failures:
+                    self.warn("missed a heartbeat, and keeps trying", error)
+                failures += 1
+                due = time.monotonic() + backoff(failures, min(2, self._attempt))
+
+    async def _heartbeat(self) -> None:
+        if self._registered:
+            request = pb.HeartbeatRequest(namespace=self.namespace, refs=[self._ref])
+            response = await self.session.call(_HEARTBEAT, request, 3 * self._attempt, self._attempt)
+            # An instance that another process has replaced is left alone, until that process has gone too.
+            if response.outcomes[0] != pb.HEARTBEAT_OUTCOME_UNKNOWN:
+                return
+        await self._register(None)
+
+    async def _register(self, timeout: float | None) -> None:
+        async with self._writing:
+            request = pb.RegisterRequest(
+                namespace=self.namespace, instance=self._instance, registration=self._ref.registration
+            )
+            self._unsettled += 1
+            try:
+                await self.session.call(_REGISTER, request, timeout, max(1, self._attempt))
+            except Exception as error:
+                if not (isinstance(error, StoreError) and error.outcome_unknown):
+                    self._unsettled -= 1
+                raise
+            self._unsettled -= 1
+            self._registered = True
+
+    def drain(self, seconds: float) -> None:
+        """Starts to drain and then to close, from any thread."""
+        check_range("the drain time", seconds, 0, DAY, "seconds")
+        if not self.is_closed():
+            self.session.submit(lambda: self._drain(seconds))
+
+    async def _drain(self, seconds: float) -> None:
+        self._instance.draining = True
+        try:
+            async with self._writing:
+                request = pb.UpdateInstanceRequest(namespace=self.namespace, ref=self._ref, draining=True)
+                await self.session.call(_UPDATE, request)
+        except StoreError as error:
+            if error.code != "INSTANCE_NOT_FOUND":
+                self.warn("could not be drained", error)
+        await self.changed.wait(lambda: self.ended, seconds)
+        await self.shut_down()
+
+    async def release(self) -> None:
+        # A registration in flight may overtake the first request. That request acknowledges its sequence number, so
+        # it cannot also overtake the second, unless an older write is in flight. In that case the instance expires.
+        for _ in range(2 if self._unsettled else int(self._registered)):
+            await self.session.call(_DEREGISTER, pb.DeregisterRequest(namespace=self.namespace, ref=self._ref))

@@ -1,0 +1,258 @@
+"""The background work of a client.
+
+Each watch, lease, lock, registration and subscription is a Resource: a task on the client's private event loop, which
+runs on a daemon thread. Application code never runs on that loop, so it cannot delay a heartbeat. Only the loop changes
+a resource's state. The blocking and the asyncio interface read that state, and wait for it through a Signal.
+"""
+
+import asyncio
+import logging
+import selectors
+import threading
+import time
+from collections import deque
+from collections.abc import Awaitable, Callable, Coroutine
+from contextlib import suppress
+from typing import Any, Generic, TypeVar
+
+from . import _process
+from ._calls import Calls, backoff
+from ._errors import RETRYABLE, StoreError, client_closed
+from ._members import FORK_CHECK_SECONDS
+from ._settings import Settings
+from ._subscriptions import Subscriptions
+from ._threads import Signal
+
+T = TypeVar("T")
+log = logging.getLogger("store_client")
+
+_MAX_RESOURCES = 2000
+
+
+class Session(Calls):
+    """The state of a client in one process: its client id, connections and resources. Thread-safe."""
+
+    def __init__(self, settings: Settings) -> None:
+        super().__init__(settings)
+        self.process = self.members.process
+        self.subscriptions = Subscriptions(self)
+        self.resources: set[Resource] = set()
+        self.changed = Signal()
+        self.closed = False
+        # These two change only under the process's lock. No resource is added once the session is closing.
+        self._closing = False
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._tasks: set[asyncio.Task[None]] = set()
+
+    def open(self, resource: "Resource") -> None:
+        with self.process.lock:
+            if self._closing:
+                raise client_closed()
+            if len(self.resources) >= _MAX_RESOURCES:
+                raise StoreError("TOO_LARGE", f"this client has {_MAX_RESOURCES} open resources; close unused ones")
+            self.resources.add(resource)
+            self.submit(resource.main)
+
+    def submit(self, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        """Starts a task on the private loop, from any thread."""
+        with self.process.lock:
+            if not self._loop:
+                # Unlike epoll, poll has no kernel state that a forked child would share.
+                selector = getattr(selectors, "PollSelector", selectors.SelectSelector)()
+                self._loop = asyncio.SelectorEventLoop(selector)
+                self.process.sessions.add(self)
+                threading.Thread(target=self._run, args=[self._loop], name="store-client", daemon=True).start()
+        with suppress(RuntimeError):  # The loop is closed only after all resources.
+            self._loop.call_soon_threadsafe(lambda: self.spawn(work()))
+
+    def spawn(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+        task = asyncio.create_task(work)
+        self._tasks.add(task)  # The loop has only a weak reference.
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    def _run(self, loop: asyncio.AbstractEventLoop) -> None:
+        try:
+            loop.run_forever()
+            while tasks := asyncio.all_tasks(loop):
+                for task in tasks:
+                    task.cancel()
+                loop.run_until_complete(asyncio.wait(tasks))
+            loop.close()
+            self.members.close()
+        finally:
+            self.process.sessions.discard(self)
+            self.closed = True
+            self.changed.notify()
+
+    def close(self) -> None:
+        """Starts to close all resources, and then the connections."""
+        with self.process.lock:
+            if not self._closing:
+                self._closing = True
+                self.submit(self._close)
+
+    async def _close(self) -> None:
+        await asyncio.gather(*(resource.shut_down() for resource in self.resources.copy()), return_exceptions=True)
+        asyncio.get_running_loop().stop()
+
+
+class Resource:
+    """A background activity. Its flags only ever change from false to true."""
+
+    def __init__(self, session: Session, description: str) -> None:
+        self.session = session
+        self.namespace = session.settings.namespace
+        self.description = description
+        self.changed = Signal()
+        self.ready = False  # The call that opens the resource may return.
+        self.ended = False  # It has failed with `error`, or is being closed.
+        self.closing = False
+        self.closed = False
+        self.error: Exception | None = None
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._established = False
+        self._interruption: StoreError | None = None
+
+    async def run(self) -> None:
+        """Sets the resource up, calls `set_ready`, and maintains it until it is cancelled."""
+        raise NotImplementedError
+
+    async def release(self) -> None:
+        """Undoes the resource's writes, after all of its tasks have stopped."""
+
+    @property
+    def inherited(self) -> bool:
+        return self.session.process is not _process.current
+
+    def check_process(self) -> None:
+        if self.inherited:
+            raise RuntimeError(
+                f"{self.description} belongs to the parent process; open it after the fork "
+                "(gunicorn: in the hook post_worker_init, or omit --preload)"
+            )
+
+    def check_opened(self) -> None:
+        if not self.ready:
+            raise self.error or client_closed()
+
+    def close(self) -> None:
+        """Starts to close the resource, from any thread. A forked child leaves the parent's resource alone."""
+        if not self.is_closed():
+            self.session.submit(self.shut_down)
+
+    def is_closed(self) -> bool:
+        return self.closed or self.inherited or self.session.closed
+
+    async def main(self) -> None:
+        members = self.session.members
+        await members.grpc_checked.wait(members.check_finished, FORK_CHECK_SECONDS)
+        self.spawn(self.run)
+
+    def spawn(self, work: Callable[[], Awaitable[None]]) -> None:
+        """Starts a task that ends with the resource, and whose failure ends the resource."""
+
+        async def guarded() -> None:
+            try:
+                await work()
+            except Exception as error:
+                self.end(error)
+
+        if not self.ended:
+            task = self.session.spawn(guarded())
+            self._tasks.add(task)
+            task.add_done_callback(self._tasks.discard)
+
+    def set_ready(self) -> None:
+        self.ready = self._established = True
+        self.changed.notify()
+
+    def end(self, error: Exception | None) -> None:
+        if self.ended:
+            return
+        if error and self.ready:
+            self.warn("has failed", error)
+        self.error = error
+        self.ended = True
+        for task in self._tasks:
+            task.cancel()
+        self.changed.notify()
+
+    def warn(self, what: str, cause: object) -> None:
+        if not self.session.process.exiting:
+            log.warning("%s %s: %s", self.description, what, cause)
+
+    async def shut_down(self) -> None:
+        if self.closing:
+            await self.changed.wait(lambda: self.closed)
+            return
+        self.closing = True
+        self.end(None)
+        try:
+            await asyncio.gather(*self._tasks, return_exceptions=True)
+            await self.release()
+        except StoreError as error:
+            self.warn("could not be removed, and will expire", error)
+        finally:
+            self.session.resources.discard(self)
+            self.closed = True
+            self.changed.notify()
+
+    def can_retry(self, error: StoreError) -> bool:
+        if error.code == "UNAUTHENTICATED":
+            return self._established and self.session.settings.token.reloads
+        return error.code in RETRYABLE or (error.code == "INTERNAL" and self._established)
+
+    def connected(self) -> None:
+        """Records that a member has accepted the stream. From now on, an outage does not end the resource."""
+        self._established = True
+        self._interruption = None
+
+    async def keep_streaming(self, stream: Callable[[], Awaitable[None]], extra_seconds: float = 0) -> None:
+        """Runs one stream after another. The first must connect within the client's timeout plus the extra time."""
+        timer = asyncio.get_running_loop().call_later(self.session.settings.timeout + extra_seconds, self._time_out)
+        failures = 0
+        try:
+            while True:
+                started = time.monotonic()
+                try:
+                    await stream()
+                except StoreError as error:
+                    if not self.can_retry(error):
+                        raise
+                    if not self._interruption:
+                        log.info("%s is interrupted, and will resume: %s", self.description, error)
+                        # A stream that fails right after its start must still back off.
+                        failures = 0 if time.monotonic() - started > 1 else failures
+                    self._interruption = error
+                    await asyncio.sleep(backoff(failures, 2))
+                    failures += 1
+        finally:
+            timer.cancel()
+
+    def _time_out(self) -> None:
+        if not self._established:
+            self.end(self._interruption or StoreError("DEADLINE_EXCEEDED", f"{self.description}: no member responded"))
+
+
+class Feed(Resource, Generic[T]):
+    """A resource that the application iterates over. With `latest_only`, a new item replaces an unread one."""
+
+    def __init__(self, session: Session, description: str, *, latest_only: bool) -> None:
+        super().__init__(session, description)
+        self.items: deque[T] = deque(maxlen=1 if latest_only else None)
+
+    def readable(self) -> bool:
+        self.check_process()
+        return bool(self.items) or self.ended
+
+    def take(self, stop: type[Exception]) -> T:
+        """Removes an item, on the reader's thread. Raises IndexError if another reader was faster."""
+        if self.closing:
+            raise stop
+        if self.error and not self.items:
+            raise self.error
+        item = self.items.popleft()
+        if not self.items:
+            self.changed.notify()
+        return item

@@ -1,0 +1,143 @@
+"""Validates the client's options, and reads the missing ones from the STORE_* variables."""
+
+import codecs
+import os
+import re
+import ssl
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+
+FilePath = str | os.PathLike[str]
+Metadata = tuple[tuple[str, str], ...]
+
+DAY = 86400.0
+_DEFAULT_ENDPOINTS = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"
+_MAX_ENDPOINTS = 64
+_MAX_FILE_BYTES = 4 << 20
+_MAX_TOKEN_CHARACTERS = 48 << 10
+_ADDRESS = re.compile(r"(?:http://)?(\[[0-9a-fA-F:.]{2,45}\]|[\w.-]{1,253})(?::(\d{1,5}))?/?", re.ASCII)
+_NUMBER = r"([0-9]+(?:\.[0-9]+)?)"
+_UNITS = {"ms": 0.001, "s": 1.0, "min": 60.0, "m": 60.0, "h": 3600.0, "d": DAY}
+
+
+def check_range(name: str, value: float, low: float, high: float, unit: str = "") -> None:
+    if not low <= value <= high:
+        raise ValueError(f"{name} is {value}; it must be from {low:.12g} to {high:.12g} {unit}".rstrip())
+
+
+def parse_duration(text: str) -> float:
+    """Returns the seconds of a duration in the syntax of the command line."""
+    plain = text.strip().lower()
+    part = f"{_NUMBER} ?({'|'.join(_UNITS)}) ?"
+    if len(plain) <= 64:
+        if re.fullmatch(_NUMBER, plain):
+            return float(plain)
+        if re.fullmatch(f"(?:{part})+|p(?=.)([0-9]+d)?(t(?=.)([0-9]+h)?([0-9]+m)?({_NUMBER}s)?)?", plain):
+            return sum(float(number) * _UNITS[unit] for number, unit in re.findall(part, plain))
+    raise ValueError(f"STORE_TIMEOUT is {text[:64]!r}; expected a duration such as 500ms, 5s or 1m30s")
+
+
+def parse_endpoints(endpoints: str | Sequence[str]) -> list[str]:
+    parts = [part.strip() for part in (endpoints.split(",") if isinstance(endpoints, str) else endpoints)]
+    addresses = []
+    for part in filter(None, parts):
+        match = _ADDRESS.fullmatch(part)
+        if not match or not 0 < int(match[2] or 7400) < 65536:
+            shown = part.rpartition("@")[2][:100]  # A URL may contain a password.
+            raise ValueError(f"endpoint {shown!r} is invalid; expected HOST:PORT, without a user or https://")
+        addresses.append(f"{match[1]}:{int(match[2] or 7400)}")
+    check_range("the number of endpoints", len(addresses), 1, _MAX_ENDPOINTS)
+    return list(dict.fromkeys(addresses))
+
+
+def _read(name: str, path: str) -> str:
+    if "-----BEGIN" in path:
+        raise ValueError(f"{name} must be the path of a PEM file, not its content")
+    try:
+        with open(path, "rb") as file:
+            data = file.read(_MAX_FILE_BYTES + 1)
+    except OSError as error:
+        raise ValueError(f"cannot read the {name} file {path}: {error.strerror}") from None
+    if len(data) > _MAX_FILE_BYTES:
+        raise ValueError(f"the {name} file {path} is larger than 4 MiB; check the path")
+    wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return data.decode("utf-16" if wide else "utf-8-sig", "replace").replace("\r\n", "\n")
+
+
+def _pem(name: str, path: str, label: str) -> bytes | None:
+    if not path:
+        return None
+    text = _read(name, path)
+    if f"{label}-----" not in text or re.search("BEGIN ENCRYPTED|4,ENCRYPTED", text):
+        raise ValueError(f"the {name} file {path} has no unencrypted {label} in PEM format")
+    return text.encode()
+
+
+def _option(value: FilePath | None, variable: str) -> str:
+    return os.environ.get(variable, "").strip() if value is None else os.fspath(value)
+
+
+class Token:
+    """A fixed token, or one that is reloaded from a file. It has no lock, so it also works after a fork."""
+
+    def __init__(self, option: str) -> None:
+        self._path = os.path.abspath(option[1:]) if option.startswith("@") else ""
+        # A pipe can be read only once.
+        self.reloads = os.path.isfile(self._path)
+        self._read_at = time.monotonic()
+        self._metadata = self._header(_read("token", self._path) if self._path else option) if option else ()
+
+    def metadata(self, max_age: float = 1.0) -> Metadata:
+        if self.reloads and time.monotonic() - self._read_at >= max_age:
+            self._read_at = time.monotonic()
+            # The file may be in the middle of a replacement. The member decides whether the last token is valid.
+            with suppress(ValueError):
+                self._metadata = self._header(_read("token", self._path))
+        return self._metadata
+
+    def _header(self, text: str) -> Metadata:
+        token = text.strip()
+        if len(token) > _MAX_TOKEN_CHARACTERS or not re.fullmatch("[!-~]+", token):
+            source = f"the token in {self._path}" if self._path else "the token"
+            raise ValueError(f"{source} must be 1 to {_MAX_TOKEN_CHARACTERS} ASCII characters without spaces")
+        return (("authorization", f"Bearer {token}"),)
+
+
+class Settings:
+    """The validated settings of a client."""
+
+    def __init__(
+        self,
+        endpoints: str | Sequence[str] | None,
+        timeout: float | None,
+        namespace: str | None,
+        ca: FilePath | None,
+        server_name: str | None,
+        cert: FilePath | None,
+        key: FilePath | None,
+        token: str | None,
+    ) -> None:
+        if endpoints is None:
+            endpoints = _option(None, "STORE_ENDPOINTS") or _DEFAULT_ENDPOINTS
+        self.endpoints = parse_endpoints(endpoints)
+        self.timeout = parse_duration(_option(None, "STORE_TIMEOUT") or "5") if timeout is None else timeout
+        check_range("timeout", self.timeout, 0.001, DAY, "seconds")
+        self.namespace = _option(namespace, "STORE_NAMESPACE") or "default"
+        if not re.fullmatch("[a-z0-9][a-z0-9-]{0,62}", self.namespace):
+            raise ValueError(f"namespace {self.namespace[:100]!r} must be 1 to 63 characters of a-z, 0-9 and '-'")
+        self.token = Token(_option(token, "STORE_TOKEN"))
+        self.server_name = _option(server_name, "STORE_SERVER_NAME")
+        if not re.fullmatch(r"[\w.:-]{0,253}", self.server_name, re.ASCII):
+            raise ValueError(f"server name {self.server_name[:100]!r} must be a host name or an IP address")
+        ca, cert, key = _option(ca, "STORE_CA"), _option(cert, "STORE_CERT"), _option(key, "STORE_KEY")
+        if bool(cert) != bool(key):
+            raise ValueError("a client certificate needs both cert (STORE_CERT) and key (STORE_KEY)")
+        if (cert or self.server_name) and not ca:
+            raise ValueError("a client certificate or a server name needs TLS; set ca (STORE_CA)")
+        self.tls = bool(ca)
+        if ca == "system":
+            ca = ssl.get_default_verify_paths().cafile or ""  # Without a file, gRPC uses its own list.
+        self.ca = _pem("CA", ca, "CERTIFICATE")
+        self.cert = _pem("cert", cert, "CERTIFICATE")
+        self.key = _pem("key", key, "PRIVATE KEY")

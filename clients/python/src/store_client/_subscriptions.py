@@ -1,0 +1,104 @@
+"""Multiplexes a client's subscriptions to services and configuration on one stream. Used only on the private loop."""
+
+import asyncio
+import itertools
+import queue
+from collections.abc import Callable
+from contextlib import closing
+
+from ._calls import Calls, encode
+from ._connection import Method
+from ._errors import RETRYABLE, StoreError
+from .v1 import subscription_pb2 as pb
+
+_SUBSCRIBE = Method("Subscriptions/Subscribe", pb.SubscribeResponse)
+
+Receiver = Callable[[pb.SubscriptionUpdate], None]
+
+
+class Subscriptions:
+    """Opens the shared stream on demand. After a failure, each subscriber starts again with the state that it has."""
+
+    def __init__(self, calls: Calls) -> None:
+        self._calls = calls
+        self._ids = itertools.count(1)
+        self._stream: _SharedStream | None = None
+
+    def start(self, command: pb.SubscriptionCommand, receive: Receiver) -> "Subscription":
+        """Starts a subscription. The receiver must not wait, because it would delay all others."""
+        encode(command)  # An oversized command would fail the stream for all subscriptions.
+        if not self._stream or not self._stream.subscriptions:
+            self._stream = _SharedStream(self._calls)
+        subscription = Subscription(self._stream, next(self._ids), receive)
+        subscription.send(command)
+        return subscription
+
+
+class Subscription:
+    """One subscription on one stream."""
+
+    def __init__(self, stream: "_SharedStream", number: int, receive: Receiver) -> None:
+        self.receive = receive
+        self._stream = stream
+        self._id = number
+        self._ended = asyncio.Event()
+        self._error: Exception | None = None
+        stream.subscriptions[number] = self
+
+    def send(self, command: pb.SubscriptionCommand) -> None:
+        if not self._ended.is_set():
+            command.id = self._id
+            self._stream.requests.put(pb.SubscribeRequest(commands=[command]).SerializeToString())
+
+    def end(self, error: Exception | None = None) -> None:
+        if self._stream.subscriptions.pop(self._id, None):
+            self.send(pb.SubscriptionCommand(cancel=True))
+            self._error = error
+            self._ended.set()
+            if not self._stream.subscriptions:
+                self._stream.task.cancel()
+
+    async def wait(self) -> None:
+        """Waits for the end, and raises its error. Cancelling the wait ends the subscription."""
+        try:
+            await self._ended.wait()
+        except asyncio.CancelledError:
+            self.end()
+            raise
+        if self._error:
+            raise self._error
+
+
+class _SharedStream:
+    """One stream. It ends with its last subscription, and is then never used again."""
+
+    def __init__(self, calls: Calls) -> None:
+        self.subscriptions: dict[int, Subscription] = {}
+        self.requests: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
+        self._calls = calls
+        self.task = asyncio.create_task(self._run())
+
+    async def _run(self) -> None:
+        try:
+            async with self._calls.attempt() as connection:
+                metadata = self._calls.settings.token.metadata(0)
+                with closing(connection.stream(_SUBSCRIBE, self.requests, metadata)) as stream:
+                    while True:
+                        self._dispatch(await stream.read())
+        except Exception as error:
+            for subscription in list(self.subscriptions.values()):
+                subscription.end(error)
+
+    def _dispatch(self, response: pb.SubscribeResponse) -> None:
+        for update in response.updates:
+            subscription = self.subscriptions.get(update.id)
+            if subscription and update.HasField("error"):
+                error = StoreError(update.error.reason, update.error.message, update.error.metadata)
+                # Only a new stream can have another token, or reach a member that is able to serve the subscription.
+                if error.code == "UNAUTHENTICATED" or (
+                    error.code in RETRYABLE and len(self._calls.settings.endpoints) > 1
+                ):
+                    raise error
+                subscription.end(error)
+            elif subscription:
+                subscription.receive(update)
