@@ -29,7 +29,7 @@ func transportCredentials(s *settings) (credentials.TransportCredentials, error)
 		return nil, errorf(ErrInvalidArgument, "STORE_KEY is set without STORE_CERT; set both")
 	}
 	if ca == "" && name == "" && cert == "" {
-		return insecure.NewCredentials(), nil
+		return plaintext{insecure.NewCredentials()}, nil
 	}
 	if strings.Contains(ca+cert+key, "-----BEGIN") { // The error for a missing file would quote the private key.
 		return nil, errorf(ErrInvalidArgument, "STORE_CA, STORE_CERT and STORE_KEY take file names, not PEM text")

@@ -162,7 +162,7 @@ func connectionHint(message string) string {
 	case containsAny(message, "certificate is valid for", "cannot validate certificate for"):
 		return "; set STORE_SERVER_NAME to a name in the member's certificate"
 	case strings.Contains(message, "remote error: tls"):
-		return "; check the client certificate in STORE_CERT"
+		return "; check the port, and the client certificate in STORE_CERT"
 	case containsAny(message, "not look like a TLS handshake", "handshake failed: EOF", "handshake failed: read"):
 		return "; if the member serves plaintext instead of TLS, unset STORE_CA"
 	case containsAny(message, "server preface", "INADEQUATE_SECURITY"):
