@@ -74,7 +74,8 @@ func (c *Client) grantLease(ctx context.Context, ttl time.Duration, lock string)
 	l := &Lease{client: c, id: reply.LeaseId, ttl: ttl, lock: lock, expires: sent.Add(ttl), revoked: release{done: make(chan struct{})}}
 	if time.Since(sent) > ttl/3 { // After a slow grant, too little of the TTL is certain.
 		if l.expires, err = l.renew(ctx, c.callsWithin(ttl)); err != nil {
-			return nil, err
+			history := attemptHistory{maybeApplied: true} // The lease may exist until it expires.
+			return nil, history.result(translate(err, true))
 		}
 	}
 	l.ctx, l.cancel = context.WithCancelCause(c.ctx)

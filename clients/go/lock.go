@@ -33,7 +33,7 @@ func (c *Client) TryLock(ctx context.Context, name string, ttl time.Duration) (*
 	return c.acquire(ctx, &pb.LockRequest{Name: name}, ttl)
 }
 
-// Campaign waits to become the leader of an election: the holder of a lock who publishes a value for [Client.Observe].
+// Campaign waits to become the leader of an election: the holder of a lock, which publishes a value for [Client.Observe].
 func (c *Client) Campaign(ctx context.Context, name string, value []byte, ttl time.Duration) (*Lock, error) {
 	return c.acquire(ctx, &pb.LockRequest{Name: name, Value: value, WaitMs: day.Milliseconds()}, ttl)
 }
@@ -66,16 +66,22 @@ func (c *Client) acquire(ctx context.Context, request *pb.LockRequest, ttl time.
 		reply, err = c.awaitGrant(ctx, request, lease)
 	}
 	if err = cmp.Or(lease.Err(), err); err != nil {
-		cleanup, cancel := context.WithTimeout(context.Background(), abandonTimeout)
-		defer cancel()
-		_ = lease.Revoke(cleanup) // After a failure, it goes on in the background.
-		return nil, err
+		return nil, abandon(lease, translate(err, true))
 	}
 	c.observeRevision(reply.Header.GetRevision())
 	lease.mu.Lock()
 	defer lease.mu.Unlock()
 	lease.grant = &pb.RenewLockRequest{Namespace: c.namespace, Name: request.Name, Owner: request.Owner, LeaseId: lease.id, Token: reply.Token}
 	return &Lock{lease: lease, token: reply.Token}, nil
+}
+
+// abandon revokes the lease of a failed acquisition. Until that has succeeded, an interrupted request may hold the lock.
+func abandon(lease *Lease, err *Error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), abandonTimeout)
+	defer cancel()
+	revoked := lease.Revoke(ctx) == nil
+	history := attemptHistory{maybeApplied: !revoked && (err.Code.memberFault() || err.Code.ambiguous())}
+	return history.result(err)
 }
 
 func (c *Client) awaitGrant(ctx context.Context, request *pb.LockRequest, lease *Lease) (reply *pb.LockResponse, err error) {
