@@ -1,0 +1,99 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An empty result stands for an error.
+var (
+	timeoutCases = map[string]string{
+		"5": "5s", "0.5": "500ms", "250ms": "250ms", "1h30m": "1h30m0s", "2 Minutes": "2m0s", "PT1M5S": "1m5s", "P1D": "24h0m0s",
+		"": "", "0": "", "-1s": "", "30m1h": "", "5x": "", "1w": "", "P": "", "99999999999999999999h": "",
+	}
+	endpointCases = map[string]string{
+		"a": "a:7400", "a:1, b:2;A:1": "a:1,b:2", "[::1]": "[::1]:7400", `"http://a:1/"`: "a:1", "[fe80::1%eth0]:1": "[fe80::1%eth0]:1",
+		",": "", "a:": "", ":1": "", "a:65536": "", "::1:7400": "", "https://a:1": "", "[a]:1": "",
+	}
+)
+
+func FuzzParseTimeout(f *testing.F) {
+	for text := range timeoutCases {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		timeout, err := parseTimeout(text)
+		if want, known := timeoutCases[text]; known && (timeout.String() != cmp.Or(want, "0s") || (err != nil) != (want == "")) {
+			t.Fatalf("%q: got %v, %v", text, timeout, err)
+		}
+		if again, _ := parseTimeout(timeout.String()); again != timeout {
+			t.Fatalf("%q: %v became %v", text, timeout, again)
+		}
+	})
+}
+
+func FuzzParseEndpoints(f *testing.F) {
+	for text := range endpointCases {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		endpoints, err := parseEndpoints(text)
+		joined := strings.Join(endpoints, ",")
+		if want, known := endpointCases[text]; known && joined != want || (err != nil) != (joined == "") {
+			t.Fatalf("%q: got %v, %v", text, endpoints, err)
+		}
+		if again, _ := parseEndpoints(joined); !slices.Equal(again, endpoints) {
+			t.Fatalf("%q: %v became %v", text, endpoints, again)
+		}
+	})
+}
+
+// The file in testdata has the first cache format, which later versions must still read.
+var fixtureCache = newConfigCache(ConfigOptions{CacheDir: "testdata"}, "default", "g", "n")
+
+func TestFirstCacheFormatIsReadable(t *testing.T) {
+	if entry, err := fixtureCache.read(); string(entry.GetContent()) != "v1" {
+		t.Fatal(entry, err)
+	}
+}
+
+func FuzzDamagedCacheIsRefused(f *testing.F) {
+	intact, err := os.ReadFile(fixtureCache.path)
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, seed := range [][]byte{nil, intact, intact[:20], intact[:40], bytes.Replace(intact, []byte("v1"), []byte("v2"), 1)} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, content []byte) {
+		if entry := decodeCache(content); (entry != nil) != bytes.Equal(content, intact) {
+			t.Fatal(entry)
+		}
+	})
+}
+
+func TestSequencerStaysWithinWindow(t *testing.T) {
+	s := newSequencer()
+	ctx, cancel := context.WithCancel(context.Background())
+	oldest, _ := s.begin(ctx)
+	for range operationWindow - 1 {
+		id, _ := s.begin(ctx)
+		if s.end(id); id.AcknowledgedBelow != 1 {
+			t.Fatalf("%v acknowledges a write in flight", id)
+		}
+	}
+	cancel()
+	if id, err := s.begin(ctx); !errors.Is(err, ErrNotApplied) {
+		t.Fatal(id, err)
+	}
+	s.end(oldest)
+	if id, _ := s.begin(context.Background()); id.AcknowledgedBelow != operationWindow+1 {
+		t.Fatal(id)
+	}
+}
