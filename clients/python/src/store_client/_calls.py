@@ -12,7 +12,7 @@ from typing import Any
 
 from ._connection import PING, Connection, Method, R
 from ._errors import FINAL, RETRYABLE, TRANSPORT, UNKNOWN, StoreError
-from ._members import FORK_CHECK_SECONDS, Members
+from ._members import Members
 from ._settings import DAY, Metadata, Settings, check_range
 from .v1.common_pb2 import OperationId
 
@@ -78,8 +78,6 @@ class Calls:
         self.written_revision = 0
 
     def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
-        if not self.members.grpc_works:
-            self.members.grpc_checked.block(self.members.check_finished, FORK_CHECK_SECONDS)
         retry = _Retry(self, method, request, timeout, DAY)
         try:
             while True:
@@ -96,8 +94,6 @@ class Calls:
     async def call(
         self, method: Method[R], request: Any, timeout: float | None = None, attempt_limit: float = DAY
     ) -> R:
-        if not self.members.grpc_works:
-            await self.members.grpc_checked.wait(self.members.check_finished, FORK_CHECK_SECONDS)
         retry = _Retry(self, method, request, timeout, attempt_limit)
         try:
             while True:

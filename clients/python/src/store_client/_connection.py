@@ -6,6 +6,7 @@ Everything uses gRPC's thread-based channels. Those of grpc.aio belong to one ev
 import asyncio
 import math
 import queue
+import threading
 import time
 from collections import deque
 from collections.abc import Callable
@@ -77,18 +78,35 @@ class Connection:
         self.address = address
         self.responded_at = -math.inf
         self.retired: str | None = None
-        self._tls = settings.tls
+        self._settings = settings
         # Long-lived calls get a socket of their own, so that they cannot use up the member's limit of streams for
-        # heartbeats and requests. A channel connects at its first call.
-        self._channels = {kind: open_channel(grpc, settings, address) for kind in (False, True)}
+        # heartbeats and requests. The key is `Method.long_lived`.
+        self._channels = {False: open_channel(grpc, settings, address)}
         self._callables: dict[object, Any] = {}
-        process.used_grpc = True
+        # The reader thread runs one call at a time. Its lock is held from the submission of a call to its end.
+        self._reads: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self._reader_busy = threading.Lock()
+        self._reader_started = False
+        process.grpc_started()
         process.connection_closers.add(self.close)
+
+    def _channel(self, method: Method[R]) -> Any:
+        if method.long_lived not in self._channels:
+            with self.process.lock:
+                self._check_open()
+                self._channels[True] = open_channel(grpc, self._settings, self.address)
+                if self.retired:  # A concurrent close may have missed the new channel.
+                    self._channels[True].close()
+        return self._channels[method.long_lived]
+
+    def _check_open(self) -> None:
+        if self.retired:
+            raise StoreError("UNREACHABLE", self.retired)
 
     def _unary(self, method: Method[R]) -> Any:
         found = self._callables.get(method)
         if found is None:
-            found = self._callables[method] = self._channels[method.long_lived].unary_unary(method.path)
+            found = self._callables[method] = self._channel(method).unary_unary(method.path)
         return found
 
     def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
@@ -100,6 +118,8 @@ class Connection:
         return method.parse(response)
 
     async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
+        if not method.write and not method.long_lived and self._reader_busy.acquire(blocking=False):
+            return await self._call_on_reader(partial(self.call_blocking, method, request, timeout, metadata))
         done = asyncio.get_running_loop().create_future()
         try:
             call = self._unary(method).future(request, timeout, metadata)
@@ -115,10 +135,40 @@ class Connection:
         self.responded_at = time.monotonic()
         return method.parse(response)
 
+    async def _call_on_reader(self, call: Callable[[], R]) -> R:
+        """Avoids the thread that gRPC starts for a lone asynchronous call, which adds half to the cost of a read.
+
+        A cancelled call still runs to its end, so this is only for calls without an effect that must be prevented.
+        """
+        done = asyncio.get_running_loop().create_future()
+        outcome: list[R | Exception] = []
+
+        def read() -> None:
+            try:
+                outcome.append(call())
+            except Exception as error:
+                outcome.append(error)
+            self._reader_busy.release()
+            wake(done)
+
+        self._reads.put(read)
+        if not self._reader_started:
+            self._reader_started = True
+            self.process.start_thread(self._run_reads)
+        self._check_open()  # If it is open, the call is ahead of the None with which a close stops the thread.
+        await done
+        if isinstance(result := outcome[0], Exception):
+            raise result
+        return result
+
+    def _run_reads(self) -> None:
+        while read := self._reads.get():
+            read()
+
     def stream(self, method: Method[R], requests: "queue.SimpleQueue[bytes | None]", metadata: Metadata) -> "Stream[R]":
         """Opens a stream that sends the requests in the queue, until it finds None."""
         try:
-            start = self._channels[method.long_lived].stream_stream(method.path)
+            start = self._channel(method).stream_stream(method.path)
             return Stream(self, method, start(iter(requests.get, None), metadata=metadata), requests)
         except (grpc.RpcError, ValueError) as error:
             raise self.translate(error) from None
@@ -131,12 +181,13 @@ class Connection:
             return StoreError("UNREACHABLE", self.retired)  # gRPC refuses to start a call on a closed channel.
         if self.retired and error.code() == grpc.StatusCode.CANCELLED:
             return StoreError("CONNECTION_LOST" if responded else "UNREACHABLE", self.retired)
-        return translate(error, self.address, tls=self._tls, responded=responded)
+        return translate(error, self.address, tls=self._settings.tls, responded=responded)
 
     def close(self) -> None:
         """Fails all calls and streams in flight. It may block briefly."""
         self.retired = self.retired or f"{self.address}: the client closed the connection"
-        for channel in self._channels.values():
+        self._reads.put(None)
+        for channel in list(self._channels.values()):
             channel.close()
         self.process.connection_closers.discard(self.close)
 
@@ -172,6 +223,7 @@ class Stream(Generic[R]):
 
     async def read(self) -> R:
         """Returns the next response. The end of the stream is an error, because none of them should end."""
+        await asyncio.sleep(0)  # A busy stream must not keep heartbeats off the loop.
         await self._changed.wait(lambda: self._received)
         response = self._received.popleft()
         self._changed.notify()

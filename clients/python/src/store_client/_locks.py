@@ -51,7 +51,7 @@ class LockHolder(LeaseKeeper):
             try:
                 self.token = await self._request()
             except StoreError as error:
-                if not self._keeps_waiting(error):
+                if not self._keeps_waiting(error, retried=failures > 0):
                     raise
                 await asyncio.sleep(backoff(failures, 1))
                 failures += 1
@@ -73,11 +73,13 @@ class LockHolder(LeaseKeeper):
             timeout = wait + self.session.attempt_seconds(settings.timeout, DAY)
             return (await connection.call(_LOCK, encode(request), timeout, settings.token.metadata(0))).token
 
-    def _keeps_waiting(self, error: StoreError) -> bool:
+    def _keeps_waiting(self, error: StoreError, *, retried: bool) -> bool:
         overdue = time.monotonic() - self._wait_ends
         if error.code == "WAIT_TIMEOUT":
             return overdue < 0  # One request waits for at most a day.
-        return self.can_retry(error) and overdue < self.session.settings.timeout
+        # An earlier request that a slow member handles late takes the queue entry away from the current one.
+        displaced = retried and error.code == "LOCK_LOST"
+        return (displaced or self.can_retry(error)) and overdue < self.session.settings.timeout
 
     def end(self, error: Exception | None) -> None:
         if isinstance(error, StoreError) and error.code == "LEASE_NOT_FOUND":

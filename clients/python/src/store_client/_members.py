@@ -1,20 +1,15 @@
 """Chooses the member for each attempt, and detects members that hang."""
 
 import time
-from contextlib import suppress
-
-import grpc
 
 from . import _process
-from ._connection import PING, Connection, open_channel
+from ._connection import PING, Connection
 from ._errors import RETRYABLE, TRANSPORT, StoreError, client_closed
 from ._settings import Settings
-from ._threads import Signal
 
 _PING_SECONDS = 2.0
 _AVOID_HUNG_SECONDS = 5.0
 _AVOID_UNREACHABLE_SECONDS = 1.0
-FORK_CHECK_SECONDS = 10.0
 
 
 class Members:
@@ -22,6 +17,7 @@ class Members:
 
     def __init__(self, settings: Settings) -> None:
         self.process = _process.current
+        self.process.check_usable()
         self.closed = False
         self._settings = settings
         # These two change only under the process's lock.
@@ -29,20 +25,6 @@ class Members:
         self._connections: dict[str, Connection] = {}
         self._avoid_until = dict.fromkeys(settings.endpoints, 0.0)
         self._suspects: set[Connection] = set()
-        # In a forked child, no caller enters gRPC until a thread that can be abandoned has returned from it.
-        self.grpc_works = self.process.parent is None
-        self.grpc_checked = Signal()
-        if not self.grpc_works and not self.process.broken:
-            self.process.start_thread(self._check_grpc)
-
-    def _check_grpc(self) -> None:
-        with open_channel(grpc, self._settings, self._preferred) as channel, suppress(grpc.RpcError):
-            channel.unary_unary(PING.path).future(b"", 0.2).result()
-        self.grpc_works = True
-        self.grpc_checked.notify()
-
-    def check_finished(self) -> bool:
-        return self.grpc_works or self.process.broken
 
     def pick(self) -> Connection:
         connection = self._connections.get(self._preferred)
@@ -51,9 +33,6 @@ class Members:
         with self.process.lock:
             if self.closed or self.process.exiting:
                 raise client_closed()
-            self.process.broken = not self.grpc_works
-            if self.process.broken:
-                raise RuntimeError(_process.FORK_ADVICE)
             connection = self._connections.get(self._preferred)
             if not connection or connection.retired:
                 connection = Connection(self.process, self._settings, self._preferred)

@@ -18,7 +18,6 @@ from typing import Any, Generic, TypeVar
 from . import _process
 from ._calls import Calls, backoff
 from ._errors import RETRYABLE, StoreError, client_closed
-from ._members import FORK_CHECK_SECONDS
 from ._settings import Settings
 from ._subscriptions import Subscriptions
 from ._threads import Signal
@@ -145,8 +144,6 @@ class Resource:
         return self.closed or self.inherited or self.session.closed
 
     async def main(self) -> None:
-        members = self.session.members
-        await members.grpc_checked.wait(members.check_finished, FORK_CHECK_SECONDS)
         self.spawn(self.run)
 
     def spawn(self, work: Callable[[], Awaitable[None]]) -> None:
@@ -200,7 +197,8 @@ class Resource:
 
     def can_retry(self, error: StoreError) -> bool:
         if error.code == "UNAUTHENTICATED":
-            return self._established and self.session.settings.token.reloads
+            # A new subscription gets a second try, because the shared stream may have had the previous token.
+            return self.session.settings.token.reloads and (self._established or not self._interruption)
         return error.code in RETRYABLE or (error.code == "INTERNAL" and self._established)
 
     def connected(self) -> None:

@@ -131,8 +131,8 @@ class Settings:
         if not re.fullmatch(r"[\w.:-]{0,253}", self.server_name, re.ASCII):
             raise ValueError(f"server name {self.server_name[:100]!r} must be a host name or an IP address")
         ca, cert, key = _option(ca, "STORE_CA"), _option(cert, "STORE_CERT"), _option(key, "STORE_KEY")
-        if bool(cert) != bool(key):
-            raise ValueError("a client certificate needs both cert (STORE_CERT) and key (STORE_KEY)")
+        if key and not cert:
+            raise ValueError("a private key needs its client certificate; set cert (STORE_CERT)")
         if (cert or self.server_name) and not ca:
             raise ValueError("a client certificate or a server name needs TLS; set ca (STORE_CA)")
         self.tls = bool(ca)
@@ -140,4 +140,4 @@ class Settings:
             ca = ssl.get_default_verify_paths().cafile or ""  # Without a file, gRPC uses its own list.
         self.ca = _pem("CA", ca, "CERTIFICATE")
         self.cert = _pem("cert", cert, "CERTIFICATE")
-        self.key = _pem("key", key, "PRIVATE KEY")
+        self.key = _pem("key", key or cert, "PRIVATE KEY")
