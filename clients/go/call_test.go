@@ -23,7 +23,7 @@ func TestWriteWithLostResponseIsAppliedOnce(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		first, second := f.proxy(), f.proxy()
 		first.inject(loseResponses)
-		revision := must(f.clientVia(patience, first, second).Put(f.ctx, "a", nil))
+		revision := must(f.clientVia(testTimeout, first, second).Put(f.ctx, "a", nil))
 		f.equal([]any{first.count("Put"), second.count("Put"), f.get("a").Version}, "[1 1 1]")
 		f.equal(f.get("a").ModRevision, revision)
 	})
@@ -34,7 +34,7 @@ func TestRefusalAfterLostResponseIsUnknown(t *testing.T) {
 		first, second := f.proxy(), f.proxy()
 		first.inject(loseResponses)
 		second.inject(func(context.Context, string, bool) error { return refusal("UNAUTHENTICATED") })
-		client := f.clientVia(patience, first, second)
+		client := f.clientVia(testTimeout, first, second)
 		f.is(errOf(client.Put(f.ctx, "a", nil)), store.ErrOutcomeUnknown, store.ErrUnauthenticated)
 		f.is(errOf(client.Put(f.ctx, "a", nil)), store.ErrNotApplied, store.ErrUnauthenticated)
 	})
@@ -44,7 +44,7 @@ func TestStubIsNotRetriedAfterLostResponse(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		first, second := f.proxy(), f.proxy()
 		first.inject(loseResponses)
-		stub := pb.NewKVClient(f.clientVia(patience, first, second).Conn())
+		stub := pb.NewKVClient(f.clientVia(testTimeout, first, second).Conn())
 		f.is(errOf(stub.Put(f.ctx, &pb.PutRequest{Namespace: f.namespace, Put: &pb.Put{Key: []byte("a")}})), store.ErrOutcomeUnknown)
 		f.equal(second.count("Put"), 0)
 	})
@@ -61,7 +61,7 @@ func TestCancelledWriteIsUnknownOnlyIfSent(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
 		p.inject(hang)
-		client := f.clientVia(patience, p)
+		client := f.clientVia(testTimeout, p)
 		ctx, cancel := context.WithCancel(f.ctx)
 		result := async(func() error { return errOf(client.Put(ctx, "a", nil)) })
 		f.eventually(func() bool { return p.count("Put") == 1 })
@@ -74,7 +74,7 @@ func TestCancelledWriteIsUnknownOnlyIfSent(t *testing.T) {
 func TestShortDeadlineDoesNotCountAgainstMember(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		first, second := f.proxy(), f.proxy()
-		client := f.clientVia(patience, first, second)
+		client := f.clientVia(testTimeout, first, second)
 		must(client.Put(f.ctx, "a", nil))
 		first.inject(hang)
 		ctx, cancel := context.WithTimeout(f.ctx, 200*time.Millisecond)

@@ -17,14 +17,15 @@ const closeTimeout = 5 * time.Second
 
 // Client is a client of one namespace of a cluster. An application needs only one.
 type Client struct {
-	namespace  string
-	timeout    time.Duration
-	log        *slog.Logger
-	token      *tokenSource
-	members    *memberList
-	operations *sequencer
-	revision   atomic.Int64 // The highest revision seen. Subscriptions never start from an older state.
-	streams    atomic.Int64 // The number of running streams and subscriptions.
+	namespace    string
+	timeout      time.Duration
+	serviceCache string
+	log          *slog.Logger
+	token        *tokenSource
+	members      *memberList
+	operations   *sequencer
+	revision     atomic.Int64 // The highest revision seen. Subscriptions never start from an older state.
+	streams      atomic.Int64 // The number of running streams and subscriptions.
 
 	// Close has two phases. ctx ends first, which makes the goroutines release what they hold in the cluster. Calls
 	// work until disconnected is closed.
@@ -47,7 +48,7 @@ func New(options ...Option) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{
-		namespace: s.namespace, timeout: s.timeout, log: s.log, token: s.token,
+		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log, token: s.token,
 		members: members, operations: newSequencer(), disconnected: make(chan struct{}),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())

@@ -13,21 +13,19 @@ import (
 	pb "store.dev/store/storev1"
 )
 
-// cacheDelay is how long a new subscription waits for the cluster before it uses the cache.
-const cacheDelay = 2 * time.Second
-
 // ApplyFunc applies a version, or rejects it by returning an error or panicking. A subscription calls it for each
 // version in order, one at a time. Its context ends when the subscription is closed.
 type ApplyFunc func(context.Context, Config) error
 
 // ConfigSubscription is a subscription to one configuration entry.
 type ConfigSubscription struct {
-	stream   *resumable
-	key      *pb.ConfigKey
-	instance *pb.ConfigInstance
-	cache    configCache
-	apply    ApplyFunc
-	current  atomic.Pointer[Config] // The last accepted version; nil before the first, and after a deletion.
+	stream       *resumable
+	key          *pb.ConfigKey
+	instance     *pb.ConfigInstance
+	cache        cacheFile
+	cacheSecrets bool
+	apply        ApplyFunc
+	current      atomic.Pointer[Config] // The last accepted version; nil before the first, and after a deletion.
 
 	started     chan struct{} // Closed once apply has seen the initial state.
 	markStarted func()
@@ -49,15 +47,13 @@ func (c *Client) SubscribeConfig(ctx context.Context, group, name string, option
 	s := &ConfigSubscription{
 		stream: c.newResumable(fmt.Sprintf("subscription to entry %.300q", group+"/"+name)),
 		key:    &pb.ConfigKey{Group: group, Name: name}, instance: options.instance(),
-		cache: newConfigCache(options, c.namespace, group, name), apply: apply, started: make(chan struct{}),
+		cache: newCacheFile(options.CacheDir, "config", c.namespace, group, name), cacheSecrets: options.CacheSecrets,
+		apply: apply, started: make(chan struct{}),
 	}
+	s.stream.outlastsRefusal = true
 	s.markStarted = sync.OnceFunc(func() { close(s.started) })
 	if options.CacheDir != "" {
-		delay := min(cacheDelay, c.timeout/2)
-		if deadline, ok := ctx.Deadline(); ok {
-			delay = min(delay, time.Until(deadline)/2)
-		}
-		c.spawn(func() { s.startFromCache(delay) })
+		s.stream.afterCacheDelay(ctx, s.startFromCache)
 	}
 	if err := s.stream.start(ctx, s.run); err != nil {
 		return nil, err
@@ -109,7 +105,7 @@ func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func(
 		}
 		if ackDue != nil {
 			ackDue = nil
-			sub.send(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Ack{Ack: s.last}})
+			s.acknowledge(ctx, sub)
 		}
 		message := update.GetConfig()
 		if message == nil {
@@ -127,6 +123,17 @@ func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func(
 		}
 	}
 	return s.stream.err()
+}
+
+// acknowledge reports the last outcome. A rejection follows the running version, which a new member does not know.
+func (s *ConfigSubscription) acknowledge(ctx context.Context, sub *subscription) {
+	send := func(ack *pb.ConfigAck) {
+		sub.send(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Ack{Ack: ack}})
+	}
+	if running, ok := s.Current(); ok && s.last.Failure != "" {
+		send(&pb.ConfigAck{Key: s.key, Version: running.Version})
+	}
+	send(s.last)
 }
 
 func (s *ConfigSubscription) handle(message *pb.ConfigSubscribeResponse) {
@@ -148,33 +155,26 @@ func (s *ConfigSubscription) take(entry *pb.ConfigEntry) {
 	s.stream.establish()
 	s.synced = true
 	s.last = &pb.ConfigAck{Key: s.key, Version: entry.GetVersion(), Failure: s.offer(toConfig(entry))}
-	if s.last.Failure == "" {
-		if err := s.cache.write(entry); err != nil {
-			s.stream.client.log.Warn("store: cannot write the cache", "stream", s.stream.what, "error", err)
-		}
+	if s.last.Failure == "" && entry.Secret && !s.cacheSecrets {
+		s.stream.writeCache(s.cache, nil) // An earlier version must not stand in for the secret one.
+	} else if s.last.Failure == "" {
+		s.stream.writeCache(s.cache, entry)
 	} else if !isClosed(s.started) {
 		s.offerCached() // A restarted instance then runs the same version as those that kept running.
 	}
 	s.markStarted()
 }
 
-func (s *ConfigSubscription) startFromCache(delay time.Duration) {
-	if s.stream.client.sleep(s.stream.ctx, delay) {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if !s.synced {
-			s.offerCached()
-		}
+func (s *ConfigSubscription) startFromCache() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.synced {
+		s.offerCached()
 	}
 }
 
 func (s *ConfigSubscription) offerCached() {
-	log := s.stream.client.log
-	entry, err := s.cache.read()
-	if err != nil {
-		log.Warn("store: cannot read the cache", "stream", s.stream.what, "error", err)
-	} else if entry != nil {
-		log.Warn("store: starting from the cache", "stream", s.stream.what, "version", entry.Version)
+	if entry := (&pb.ConfigEntry{}); s.stream.readCache(s.cache, entry) {
 		s.stream.establish()
 		config := toConfig(entry)
 		config.Stale = true

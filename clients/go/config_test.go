@@ -79,7 +79,7 @@ func TestConfigResumesAndAcknowledgesAgain(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
 		f.publish("1")
-		subscription, versions := f.subscribe(f.clientVia(patience, p), store.ConfigOptions{InstanceID: "i"})
+		subscription, versions := f.subscribe(f.clientVia(testTimeout, p), store.ConfigOptions{InstanceID: "i"})
 		p.disconnect()
 		f.publish("2")
 		f.publish("3")
@@ -104,7 +104,7 @@ func TestConfigResumesAndAcknowledgesAgain(t *testing.T) {
 func TestBlockedCallbackDelaysNothingAndLosesNothing(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
-		client := f.clientVia(patience, p)
+		client := f.clientVia(testTimeout, p)
 		must(client.SubscribeService(f.ctx, "s"))
 		streams := p.count("Subscribe")
 		_, slow := f.subscribe(client, store.ConfigOptions{InstanceID: "slow"})

@@ -79,7 +79,7 @@ func TestStreamsOutlastTokenOnlyIfItIsInFile(t *testing.T) {
 		client := f.client(store.WithToken("@" + file))
 		watch := must(client.Watch(f.ctx, "a", store.WatchOptions{}))
 		_, versions := f.subscribe(client, store.ConfigOptions{})
-		lease := must(client.Lease(f.ctx, patience))
+		lease := must(client.Lease(f.ctx, testTimeout))
 		registration := must(client.Register(f.ctx, instance("a", 80, 1), time.Second))
 		fixed := f.client(store.WithToken(token))
 		fixedWatch := must(fixed.Watch(f.ctx, "a", store.WatchOptions{}))

@@ -68,7 +68,7 @@ func TestExampleService(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		prices := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, 3) }))
 		defer prices.Close()
-		must(f.admin.Register(f.ctx, store.Instance{Service: "prices", Address: "127.0.0.1", Port: prices.Listener.Addr().(*net.TCPAddr).Port}, patience))
+		must(f.admin.Register(f.ctx, store.Instance{Service: "prices", Address: "127.0.0.1", Port: prices.Listener.Addr().(*net.TCPAddr).Port}, testTimeout))
 		example := f.startExample()
 		shop := must(f.admin.SubscribeService(f.ctx, "shop"))
 		var instances []store.Instance
@@ -122,7 +122,7 @@ func TestGuideResolver(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		client := f.admin
 		port, _ := f.backend()
-		must(client.Register(f.ctx, store.Instance{Service: "prices", Address: "127.0.0.1", Port: port}, patience))
+		must(client.Register(f.ctx, store.Instance{Service: "prices", Address: "127.0.0.1", Port: port}, testTimeout))
 		conn, err := grpc.NewClient("store:///prices",
 			grpc.WithResolvers(client.Resolver()), grpc.WithTransportCredentials(insecure.NewCredentials()))
 		defer must(conn, err).Close()

@@ -9,7 +9,30 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	pb "store.dev/store/storev1"
 )
+
+// StartWithFirstMember lets a test decide which member fails.
+func (c *Client) StartWithFirstMember() *Client {
+	c.members.current.Store(c.members.all[0])
+	return c
+}
+
+func TestClientsSpreadOverMembers(t *testing.T) {
+	first := map[string]bool{}
+	for range 100 {
+		client, err := New(WithEndpoints("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		first[client.members.pick(nil).address] = true
+		client.Close()
+	}
+	if len(first) != 3 {
+		t.Fatal(first)
+	}
+}
 
 // An empty result stands for an error.
 var (
@@ -55,10 +78,11 @@ func FuzzParseEndpoints(f *testing.F) {
 }
 
 // The file in testdata has the first cache format, which later versions must still read.
-var fixtureCache = newConfigCache(ConfigOptions{CacheDir: "testdata"}, "default", "g", "n")
+var fixtureCache = newCacheFile("testdata", "config", "default", "g", "n")
 
 func TestFirstCacheFormatIsReadable(t *testing.T) {
-	if entry, err := fixtureCache.read(); string(entry.GetContent()) != "v1" {
+	entry := &pb.ConfigEntry{}
+	if err := fixtureCache.read(entry); string(entry.GetContent()) != "v1" {
 		t.Fatal(entry, err)
 	}
 }
@@ -72,7 +96,7 @@ func FuzzDamagedCacheIsRefused(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
-		if entry := decodeCache(content); (entry != nil) != bytes.Equal(content, intact) {
+		if entry := (&pb.ConfigEntry{}); decodeCache(content, entry) != bytes.Equal(content, intact) {
 			t.Fatal(entry)
 		}
 	})

@@ -50,13 +50,13 @@ func TestInvalidInputIsRefused(t *testing.T) {
 			errOf(c.Watch(ctx, "", store.WatchOptions{})),
 			errOf(c.Watch(ctx, "a", store.WatchOptions{Snapshot: true, Revision: 1})),
 			errOf(c.Lease(ctx, 10)),
-			errOf(c.Lock(ctx, "no spaces", patience)),
+			errOf(c.Lock(ctx, "no spaces", testTimeout)),
 			errOf(c.Observe(ctx, "\xff")),
 			errOf(c.SubscribeService(ctx, "no spaces")),
 			errOf(c.SubscribeService(ctx, strings.Repeat("x", 2<<20))),
 			errOf(c.SubscribeConfig(ctx, "g", "n", store.ConfigOptions{}, nil)),
-			errOf(c.Register(ctx, instance("a", 70000, 1), patience)),
-			errOf(c.Register(ctx, instance("a", 80, -1), patience)),
+			errOf(c.Register(ctx, instance("a", 70000, 1), testTimeout)),
+			errOf(c.Register(ctx, instance("a", 80, -1), testTimeout)),
 		} {
 			f.is(err, store.ErrInvalidArgument, store.ErrNotApplied)
 		}

@@ -33,7 +33,7 @@ func TestLeaseOutlivesTTLUntilRevoked(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		f.withShortTTL(func(ttl time.Duration) bool {
 			p := f.proxy()
-			lease, err := f.clientVia(patience, p).Lease(f.ctx, ttl)
+			lease, err := f.clientVia(testTimeout, p).Lease(f.ctx, ttl)
 			if err != nil {
 				return false
 			}
@@ -52,12 +52,12 @@ func TestDisconnectedHolderLosesLockBeforeSuccessorGetsIt(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		f.withShortTTL(func(ttl time.Duration) bool {
 			p := f.proxy()
-			lock, err := f.clientVia(patience, p).Lock(f.ctx, "l", ttl)
+			lock, err := f.clientVia(testTimeout, p).Lock(f.ctx, "l", ttl)
 			if err != nil {
 				return false
 			}
 			p.inject(hang)
-			must(f.admin.Lock(f.ctx, "l", patience))
+			must(f.admin.Lock(f.ctx, "l", testTimeout))
 			f.is(lock.Err(), store.ErrLockLost)
 			f.is(lock.Unlock(f.ctx), store.ErrLockLost)
 			return true
@@ -69,7 +69,7 @@ func TestLeaseContextEndsWithoutRenewals(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		f.withShortTTL(func(ttl time.Duration) bool {
 			p := f.proxy()
-			lease, err := f.clientVia(patience, p).Lease(f.ctx, ttl)
+			lease, err := f.clientVia(testTimeout, p).Lease(f.ctx, ttl)
 			if err == nil {
 				p.inject(hang)
 				await(f, lease.Context().Done())
@@ -99,9 +99,9 @@ func TestLockReleasedByOperatorIsLost(t *testing.T) {
 
 func TestAcquisitionsOfOneClientExcludeEachOther(t *testing.T) {
 	parallel(t, func(f *fixture) {
-		first := must(f.admin.TryLock(f.ctx, "l", patience))
-		f.is(errOf(f.admin.TryLock(f.ctx, "l", patience)), store.ErrWaitTimeout)
-		second := async(func() error { return errOf(f.admin.Lock(f.ctx, "l", patience)) })
+		first := must(f.admin.TryLock(f.ctx, "l", testTimeout))
+		f.is(errOf(f.admin.TryLock(f.ctx, "l", testTimeout)), store.ErrWaitTimeout)
+		second := async(func() error { return errOf(f.admin.Lock(f.ctx, "l", testTimeout)) })
 		f.awaitWaiters(1)
 		must(f.admin.Put(f.ctx, "a", nil, first.Fence()))
 		f.ok(first.Unlock(f.ctx))
@@ -126,7 +126,7 @@ func TestCancelledAcquisitionLeavesNoEntry(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
 		p.inject(hangResponses("Lock"))
-		client := f.clientVia(patience, p)
+		client := f.clientVia(testTimeout, p)
 		ctx, cancel := context.WithCancel(f.ctx)
 		acquire := func() error { return errOf(client.Lock(ctx, "l", time.Hour)) }
 		first, second := async(acquire), async(acquire) // One holds the lock without knowing it, and one waits.
@@ -141,10 +141,10 @@ func TestCancelledAcquisitionLeavesNoEntry(t *testing.T) {
 func TestObserverFollowsElection(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
-		observer := must(f.clientVia(patience, p).Observe(f.ctx, "l"))
+		observer := must(f.clientVia(testTimeout, p).Observe(f.ctx, "l"))
 		f.equal(must(observer.Next(f.ctx)), nil)
 		p.disconnect()
-		lock := must(f.admin.Campaign(f.ctx, "l", []byte("me"), patience))
+		lock := must(f.admin.Campaign(f.ctx, "l", []byte("me"), testTimeout))
 		p.inject(nil)
 		leader := must(observer.Next(f.ctx))
 		f.equal([]any{string(leader.Value), leader.Token}, []any{"me", lock.Fence().Token})

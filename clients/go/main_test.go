@@ -24,8 +24,8 @@ import (
 	pb "store.dev/store/storev1"
 )
 
-// patience is the deadline for anything that should happen. It is generous, because the machine may be overloaded.
-const patience = 90 * time.Second
+// testTimeout is the deadline for anything that should happen. It is generous, because the machine may be overloaded.
+const testTimeout = 90 * time.Second
 
 // TestMain runs the test binary again under the script with-node, unless that has already started a node.
 func TestMain(m *testing.M) {
@@ -61,7 +61,7 @@ func alone(t *testing.T, test func(*fixture)) {
 			t.Fatalf("%v\n%s", cause, debug.Stack())
 		}
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	f := &fixture{T: t, ctx: ctx, namespace: fmt.Sprintf("t%x", rand.Uint64())}
 	f.admin = f.client()
@@ -94,7 +94,7 @@ func await[T any](f *fixture, values <-chan T) (value T) {
 }
 
 func (f *fixture) client(options ...store.Option) *store.Client {
-	client := must(store.New(append([]store.Option{store.WithNamespace(f.namespace), store.WithTimeout(patience)}, options...)...))
+	client := must(store.New(append([]store.Option{store.WithNamespace(f.namespace), store.WithTimeout(testTimeout)}, options...)...))
 	f.Cleanup(func() { client.Close() })
 	return client
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"math/rand/v2"
 	"net/url"
 	"sync"
 	"sync/atomic"
@@ -91,7 +92,7 @@ func newMemberList(s *settings) (*memberList, error) {
 	for i, m := range list.all {
 		m.next = list.all[(i+1)%len(list.all)]
 	}
-	list.current.Store(list.all[0])
+	list.current.Store(list.all[rand.N(len(list.all))]) // The clients of a fleet then spread over the members.
 	return list, nil
 }
 

@@ -59,7 +59,7 @@ func (f *fixture) clientVia(timeout time.Duration, proxies ...*proxy) *store.Cli
 	for _, p := range proxies {
 		addresses = append(addresses, p.address)
 	}
-	return f.client(store.WithEndpoints(addresses...), store.WithCA(""), store.WithTimeout(timeout))
+	return f.client(store.WithEndpoints(addresses...), store.WithCA(""), store.WithTimeout(timeout)).StartWithFirstMember()
 }
 
 func (p *proxy) inject(fault fault) {

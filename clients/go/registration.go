@@ -28,13 +28,26 @@ type Registration struct {
 	draining     atomic.Bool
 
 	// Only the heartbeat goroutine uses these fields, once it has started.
-	uncertain bool // A registration had an unknown outcome, and may still be in flight.
-	replaced  bool // Another process has registered the same instance.
+	registered bool // A registration has succeeded. Before that, the cluster may have the instance of a predecessor.
+	uncertain  bool // A registration had an unknown outcome, and may still be in flight.
+	replaced   bool // Another process has registered the same instance.
 }
 
 // Register registers an instance, which gets traffic at once. If its heartbeats stop, it gets none after the TTL, which
 // is one second to one day.
 func (c *Client) Register(ctx context.Context, instance Instance, ttl time.Duration) (*Registration, error) {
+	return c.register(ctx, instance, ttl, false)
+}
+
+// RegisterEventually is like Register, but lets an application start during an outage. If the cluster does not respond
+// within two seconds, it returns, and keeps trying in the background.
+func (c *Client) RegisterEventually(ctx context.Context, instance Instance, ttl time.Duration) (*Registration, error) {
+	ctx, cancel := context.WithTimeout(ctx, cacheDelay)
+	defer cancel()
+	return c.register(ctx, instance, ttl, true)
+}
+
+func (c *Client) register(ctx context.Context, instance Instance, ttl time.Duration, eventually bool) (*Registration, error) {
 	if ttl < time.Second || ttl > day {
 		return nil, invalid("TTL", ttl.String(), "one second to one day")
 	}
@@ -48,7 +61,10 @@ func (c *Client) Register(ctx context.Context, instance Instance, ttl time.Durat
 		ref: &pb.InstanceRef{Service: message.Service, Node: message.Node, Id: message.Id, Registration: fmt.Sprintf("%016x", rand.Uint64())},
 	}
 	sent := time.Now()
-	if err := r.register(ctx); err != nil {
+	if err := r.register(ctx); eventually && errors.Is(err, context.DeadlineExceeded) {
+		c.log.Warn("store: registration failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
+		sent = sent.Add(-ttl)
+	} else if err != nil {
 		if r.uncertain {
 			c.spawn(func() { _ = r.deregister() }) // If this fails too, the instance expires.
 		}
@@ -109,6 +125,9 @@ func (r *Registration) run(registered time.Time) {
 }
 
 func (r *Registration) heartbeat() error {
+	if !r.registered {
+		return r.register(r.ctx)
+	}
 	c := r.client
 	request := &pb.HeartbeatRequest{Namespace: c.namespace, Refs: []*pb.InstanceRef{r.ref}}
 	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl)).Heartbeat(r.ctx, request)
@@ -136,6 +155,7 @@ func (r *Registration) register(ctx context.Context) error {
 			request := &pb.RegisterRequest{Namespace: conn.namespace, Operation: id, Instance: instance, Registration: r.ref.Registration}
 			return pb.NewDiscoveryClient(conn).Register(ctx, request)
 		})
+		r.registered = r.registered || err == nil
 		r.uncertain = r.uncertain || errors.Is(err, ErrOutcomeUnknown)
 		if instance.Draining == r.draining.Load() {
 			return err

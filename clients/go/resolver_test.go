@@ -43,12 +43,12 @@ func TestResolverFollowsWeightsAndDrain(t *testing.T) {
 		f.eventually(func() bool { return strings.Contains(errOf(f.call(conn, false)).Error(), "service s has no instance") })
 		a, _ := f.backend()
 		b, _ := f.backend()
-		registration := must(f.admin.Register(f.ctx, instance("a", a, 300), patience))
+		registration := must(f.admin.Register(f.ctx, instance("a", a, 300), testTimeout))
 		must(f.call(conn, true))
 		inFlight := must(healthpb.NewHealthClient(conn).Watch(f.ctx, &healthpb.HealthCheckRequest{}))
 		must(inFlight.Recv())
 		ended := async(func() error { return errOf(inFlight.Recv()) })
-		must(f.admin.Register(f.ctx, instance("b", b, 100), patience))
+		must(f.admin.Register(f.ctx, instance("b", b, 100), testTimeout))
 		reachesA := func() bool { return must(f.call(conn, false)) == a }
 		f.awaitShare(75, reachesA)
 		must(f.discovery().UpdateInstance(f.ctx, &pb.UpdateInstanceRequest{Namespace: f.namespace, Ref: ref("a"), Weight: proto.Int32(25)}))
@@ -63,8 +63,8 @@ func TestResolverAvoidsCrashedInstance(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		a, server := f.backend()
 		b, _ := f.backend()
-		must(f.admin.Register(f.ctx, instance("a", a, 1), patience))
-		must(f.admin.Register(f.ctx, instance("b", b, 1), patience))
+		must(f.admin.Register(f.ctx, instance("a", a, 1), testTimeout))
+		must(f.admin.Register(f.ctx, instance("b", b, 1), testTimeout))
 		conn := f.dial("store:///s")
 		reachesB := func() bool {
 			port, _ := f.call(conn, false)
@@ -82,7 +82,7 @@ func TestResolverSelectsPort(t *testing.T) {
 		second, _ := f.backend()
 		registered := instance("a", first, 1)
 		registered.NamedPorts = map[string]int{"grpc": second}
-		must(f.admin.Register(f.ctx, registered, patience))
+		must(f.admin.Register(f.ctx, registered, testTimeout))
 		f.equal(must(f.call(f.dial("store:///s"), false)), second)
 		f.equal(must(f.call(f.dial("store:///s?port=default"), false)), first)
 		f.equal(strings.Contains(errOf(f.call(f.dial("store://s"), false)).Error(), "expected: store:///NAME"), true)

@@ -18,14 +18,23 @@ type Service struct {
 	name    string
 	usable  atomic.Pointer[weighted[Instance]]
 	changed chan struct{}
-	state   *serviceState // Never a partial snapshot. Only the stream's goroutine uses it.
+	unsaved chan *pb.WatchServicesResponse // The state that has yet to be cached; nil if there is no cache.
+	state   *serviceState                  // Never a partial snapshot. Only the stream's goroutine uses it.
 }
 
-// SubscribeService subscribes to a service, which need not exist yet. It returns when the list has arrived.
+// SubscribeService subscribes to a service, which need not exist yet. It returns when the list has arrived, or with the
+// list from [WithServiceCache] if the cluster does not respond.
 func (c *Client) SubscribeService(ctx context.Context, name string) (*Service, error) {
 	s := &Service{
 		stream: c.newResumable(fmt.Sprintf("subscription to service %.200q", name)),
 		name:   name, changed: make(chan struct{}, 1), state: newServiceState(),
+	}
+	s.stream.outlastsRefusal = true
+	if c.serviceCache != "" {
+		cache := newCacheFile(c.serviceCache, "service", c.namespace, name)
+		s.unsaved = make(chan *pb.WatchServicesResponse, 1)
+		c.spawn(func() { s.save(cache) })
+		s.stream.afterCacheDelay(ctx, func() { s.startFromCache(cache) })
 	}
 	if err := s.stream.start(ctx, s.run); err != nil {
 		return nil, err
@@ -88,12 +97,42 @@ func (s *Service) run(ctx context.Context, m *member, responded func()) error {
 		}
 		if s.state == state {
 			c.observeRevision(message.GetRevision())
-			s.usable.Store(newWeighted(state.usable(), func(i Instance) int { return i.Weight }))
-			replace(s.changed, struct{}{})
-			s.stream.establish()
+			if s.unsaved != nil {
+				replace(s.unsaved, state.toProto())
+			}
+			s.usable.Store(state.usable())
+			s.notify()
 		}
 	}
 	return s.stream.err()
+}
+
+func (s *Service) notify() {
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
+	s.stream.establish()
+}
+
+func (s *Service) startFromCache(cache cacheFile) {
+	if saved := (&pb.WatchServicesResponse{}); s.usable.Load() == nil && s.stream.readCache(cache, saved) {
+		state := newServiceState()
+		if state.apply(saved); s.usable.CompareAndSwap(nil, state.usable()) {
+			s.notify()
+		}
+	}
+}
+
+// save writes the cache in a goroutine of its own, so that a slow disk delays no update.
+func (s *Service) save(cache cacheFile) {
+	for s.stream.err() == nil || len(s.unsaved) > 0 {
+		select {
+		case state := <-s.unsaved:
+			s.stream.writeCache(cache, state)
+		case <-s.stream.ctx.Done():
+		}
+	}
 }
 
 type instanceKey struct{ node, id string }
@@ -126,9 +165,17 @@ func (s *serviceState) apply(message *pb.WatchServicesResponse) {
 	}
 }
 
+func (s *serviceState) toProto() *pb.WatchServicesResponse {
+	message := &pb.WatchServicesResponse{Services: []*pb.ServiceSummary{s.summary}}
+	for _, state := range s.instances {
+		message.Instances = append(message.Instances, state)
+	}
+	return message
+}
+
 // usable applies the rules of Discovery.Resolve. While so many instances are critical that the service is protected,
 // those get traffic too, unless they have never been healthy.
-func (s *serviceState) usable() []Instance {
+func (s *serviceState) usable() *weighted[Instance] {
 	version := s.summary.GetPolicy().GetDefaultVersion()
 	var usable []Instance
 	for _, state := range s.instances {
@@ -139,5 +186,5 @@ func (s *serviceState) usable() []Instance {
 		}
 	}
 	slices.SortFunc(usable, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID)) })
-	return usable
+	return newWeighted(usable, func(i Instance) int { return i.Weight })
 }

@@ -49,8 +49,8 @@ func TestPickFollowsWeightsAndDrain(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		service := must(f.admin.SubscribeService(f.ctx, "s"))
 		f.is(errOf(service.Pick()), store.ErrNoInstances)
-		a := must(f.admin.Register(f.ctx, instance("a", 80, 300), patience))
-		must(f.admin.Register(f.ctx, instance("b", 81, 0), patience))
+		a := must(f.admin.Register(f.ctx, instance("a", 80, 300), testTimeout))
+		must(f.admin.Register(f.ctx, instance("b", 81, 0), testTimeout))
 		f.awaitInstances(service, "a", "b")
 		f.awaitShare(75, func() bool { return must(service.Pick()).ID == "a" })
 		ctx, cancel := context.WithCancel(f.ctx)
@@ -64,14 +64,14 @@ func TestPickFollowsWeightsAndDrain(t *testing.T) {
 
 func TestServiceResumesFromKnownState(t *testing.T) {
 	parallel(t, func(f *fixture) {
-		a := must(f.admin.Register(f.ctx, instance("a", 80, 1), patience))
-		must(f.admin.Register(f.ctx, instance("b", 81, 1), patience))
+		a := must(f.admin.Register(f.ctx, instance("a", 80, 1), testTimeout))
+		must(f.admin.Register(f.ctx, instance("b", 81, 1), testTimeout))
 		p := f.proxy()
-		service := must(f.clientVia(patience, p).SubscribeService(f.ctx, "s"))
+		service := must(f.clientVia(testTimeout, p).SubscribeService(f.ctx, "s"))
 		f.awaitInstances(service, "a", "b")
 		p.disconnect()
 		f.ok(a.Deregister(f.ctx))
-		must(f.admin.Register(f.ctx, instance("c", 82, 1), patience))
+		must(f.admin.Register(f.ctx, instance("c", 82, 1), testTimeout))
 		f.equal(service.Instances()[0].ID, "a")
 		p.inject(nil)
 		f.awaitInstances(service, "b", "c")
@@ -84,8 +84,8 @@ func TestServiceResumesFromKnownState(t *testing.T) {
 func TestExpiredInstanceGetsTrafficOnlyUnderProtection(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
-		healthy := must(f.admin.Register(f.ctx, instance("a", 80, 1), patience))
-		must(f.clientVia(patience, p).Register(f.ctx, instance("b", 81, 1), time.Second))
+		healthy := must(f.admin.Register(f.ctx, instance("a", 80, 1), testTimeout))
+		must(f.clientVia(testTimeout, p).Register(f.ctx, instance("b", 81, 1), time.Second))
 		service := must(f.admin.SubscribeService(f.ctx, "s"))
 		p.disconnect()
 		f.awaitInstances(service, "a")
@@ -109,8 +109,8 @@ func TestRemovedInstanceReturnsWithOperatorsDrain(t *testing.T) {
 
 func TestDrainSparesSuccessor(t *testing.T) {
 	parallel(t, func(f *fixture) {
-		old := must(f.admin.Register(f.ctx, instance("a", 80, 1), patience))
-		must(f.admin.Register(f.ctx, instance("a", 81, 1), patience))
+		old := must(f.admin.Register(f.ctx, instance("a", 80, 1), testTimeout))
+		must(f.admin.Register(f.ctx, instance("a", 81, 1), testTimeout))
 		f.ok(old.Drain(f.ctx, 0))
 		f.equal(f.registered()[0].Instance.Draining, false)
 	})
@@ -121,9 +121,30 @@ func TestCancelledRegistrationIsWithdrawn(t *testing.T) {
 		p := f.proxy()
 		p.inject(hangResponses("Register"))
 		ctx, cancel := context.WithCancel(f.ctx)
-		go f.clientVia(patience, p).Register(ctx, instance("a", 80, 1), time.Hour)
+		go f.clientVia(testTimeout, p).Register(ctx, instance("a", 80, 1), time.Hour)
 		f.eventually(func() bool { return len(f.registered()) == 1 })
 		cancel()
 		f.eventually(func() bool { return len(f.registered()) == 0 })
+	})
+}
+
+func TestApplicationRestartsDuringOutage(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		p := f.proxy()
+		options := []store.Option{store.WithEndpoints(p.address), store.WithCA(""), store.WithServiceCache(f.TempDir())}
+		must(f.admin.Register(f.ctx, instance("a", 80, 1), testTimeout))
+		earlier := f.client(options...)
+		f.awaitInstances(must(earlier.SubscribeService(f.ctx, "s")), "a")
+		must(earlier.SubscribeService(f.ctx, "missing"))
+		earlier.Close()
+		p.disconnect()
+
+		client := f.client(options...)
+		service := must(client.SubscribeService(f.ctx, "s"))
+		f.equal(must(service.Pick()).Port, 80)
+		f.equal(must(client.SubscribeService(f.ctx, "missing")).Instances(), "[]")
+		must(client.RegisterEventually(f.ctx, instance("a", 81, 1), time.Hour))
+		p.inject(nil)
+		f.eventually(func() bool { return must(service.Pick()).Port == 81 })
 	})
 }

@@ -24,6 +24,12 @@ const (
 // Option is a setting of [New]. An empty string selects the default, whatever the variable says.
 type Option func(*settings)
 
+// WithServiceCache keeps the last list of each service in a directory, so that [Client.SubscribeService] and
+// [Client.Resolver] can start during an outage.
+func WithServiceCache(directory string) Option {
+	return func(s *settings) { s.serviceCache = directory }
+}
+
 // WithEndpoints sets the members to contact, each as HOST or HOST:PORT. It overrides STORE_ENDPOINTS.
 func WithEndpoints(endpoints ...string) Option {
 	return override("STORE_ENDPOINTS", strings.Join(endpoints, ","))
@@ -57,13 +63,14 @@ func override(variable, value string) Option {
 }
 
 type settings struct {
-	overrides map[string]string
-	log       *slog.Logger
-	endpoints []string
-	timeout   time.Duration
-	namespace string
-	transport credentials.TransportCredentials
-	token     *tokenSource
+	serviceCache string
+	overrides    map[string]string
+	log          *slog.Logger
+	endpoints    []string
+	timeout      time.Duration
+	namespace    string
+	transport    credentials.TransportCredentials
+	token        *tokenSource
 }
 
 func (s *settings) get(variable string) string {

@@ -30,6 +30,8 @@ type resumable struct {
 
 	established chan struct{} // Closed once the initial state has arrived.
 	establish   func()
+	// An application may never notice the end of a subscription, so that keeps trying after a permission or quota is lost.
+	outlastsRefusal bool
 
 	mu      sync.Mutex
 	history attemptHistory
@@ -90,7 +92,8 @@ func (r *resumable) run(stream streamFunc) error {
 			continue
 		}
 		err := translate(failure, true)
-		if !err.Code.retryable() && !c.token.replaces(token, err) && !(isClosed(r.established) && c.transient(err)) {
+		transient := c.transient(err) || r.outlastsRefusal && (err.Code == ErrPermissionDenied || err.Code == "QUOTA_EXCEEDED")
+		if !err.Code.retryable() && !c.token.replaces(token, err) && !(isClosed(r.established) && transient) {
 			return err
 		}
 		if err.Code.memberFault() {
@@ -135,9 +138,10 @@ func (r *resumable) attempt(m *member, failures int, stream streamFunc) (bool, e
 // record keeps a failure for the error of start. During an outage, it logs about once a minute.
 func (r *resumable) record(m *member, err *Error, failures int) {
 	r.mu.Lock()
+	newRefusal := !err.Code.retryable() && (r.history.last == nil || r.history.last.Code != err.Code)
 	r.history.add(m, err, false)
 	r.mu.Unlock()
-	if failures%40 == 0 && isClosed(r.established) {
+	if (newRefusal || failures%40 == 0) && isClosed(r.established) {
 		r.client.log.Warn("store: stream interrupted; retrying", "stream", r.what, "member", m.address, "error", err)
 	}
 }

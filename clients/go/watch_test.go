@@ -15,7 +15,7 @@ import (
 func TestWatchResumesWithoutGapOrDuplicate(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		p := f.proxy()
-		watch := must(f.clientVia(patience, p).Watch(f.ctx, "a", store.WatchOptions{}))
+		watch := must(f.clientVia(testTimeout, p).Watch(f.ctx, "a", store.WatchOptions{}))
 		for range 3 {
 			p.disconnect()
 			missed := f.put("a", "")
@@ -32,7 +32,7 @@ func TestWatchResumesWithoutGapOrDuplicate(t *testing.T) {
 func TestCompactionDuringDisconnect(t *testing.T) {
 	alone(t, func(f *fixture) {
 		p := f.proxy()
-		client := f.clientVia(patience, p)
+		client := f.clientVia(testTimeout, p)
 		watch := must(client.Watch(f.ctx, "a", store.WatchOptions{}))
 		mirror := must(client.Watch(f.ctx, "a", store.WatchOptions{Snapshot: true}))
 		f.equal(must(mirror.Next(f.ctx)).Snapshot, true)
@@ -65,7 +65,7 @@ func TestUnreadWatchDelaysNothingAndLosesNothing(t *testing.T) {
 
 func TestWatchesAtStreamLimitDoNotStarveCalls(t *testing.T) {
 	parallel(t, func(f *fixture) {
-		client := f.clientVia(patience, f.proxy(grpc.MaxConcurrentStreams(2)))
+		client := f.clientVia(testTimeout, f.proxy(grpc.MaxConcurrentStreams(2)))
 		must(client.Watch(f.ctx, "a", store.WatchOptions{}))
 		must(client.Watch(f.ctx, "b", store.WatchOptions{}))
 		must(client.SubscribeService(f.ctx, "s"))

@@ -1,0 +1,119 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+)
+
+const (
+	// cacheMagic starts a cache file, and names the format's version. The SHA-256 of the rest and a message follow.
+	cacheMagic = "STORECF1"
+	// cacheDelay is how long a new subscription waits for the cluster before it uses the cache.
+	cacheDelay = 2 * time.Second
+)
+
+// cacheFile holds the last state of one subscription: a ConfigEntry, or a WatchServicesResponse.
+type cacheFile struct {
+	path string // Empty if there is no cache.
+}
+
+func newCacheFile(directory, kind string, names ...string) cacheFile {
+	if directory == "" {
+		return cacheFile{}
+	}
+	// A hash is a safe file name for any names, also on a file system that ignores case.
+	hash := sha256.Sum256([]byte(strings.Join(names, "/")))
+	return cacheFile{filepath.Join(directory, fmt.Sprintf("%x.%s", hash[:16], kind))}
+}
+
+// afterCacheDelay runs f early enough for the start of the stream to succeed with a cached state.
+func (r *resumable) afterCacheDelay(ctx context.Context, f func()) {
+	delay := min(cacheDelay, r.client.timeout/2)
+	if deadline, ok := ctx.Deadline(); ok {
+		delay = min(delay, time.Until(deadline)/2)
+	}
+	r.client.spawn(func() {
+		if r.client.sleep(r.ctx, delay) {
+			f()
+		}
+	})
+}
+
+// readCache reports whether the stream can start from a cached state. A damaged file counts as missing.
+func (r *resumable) readCache(cache cacheFile, state proto.Message) bool {
+	err := cache.read(state)
+	if err == nil {
+		r.client.log.Warn("store: starting from the cache", "stream", r.what)
+	} else if ignoreMissing(err) != nil {
+		r.client.log.Warn("store: cannot read the cache", "stream", r.what, "error", err)
+	}
+	return err == nil
+}
+
+// writeCache stores a state, or removes the file if the state is nil. A failure does not stop the stream.
+func (r *resumable) writeCache(cache cacheFile, state proto.Message) {
+	if err := cache.write(state); err != nil {
+		r.client.log.Warn("store: cannot write the cache", "stream", r.what, "error", err)
+	}
+}
+
+func (c cacheFile) read(state proto.Message) error {
+	content, err := readFile(c.path)
+	if err == nil && !decodeCache(content, state) {
+		return errors.New(c.path + " is damaged, or has a newer format")
+	}
+	return err
+}
+
+func decodeCache(content []byte, state proto.Message) bool {
+	rest, ok := bytes.CutPrefix(content, []byte(cacheMagic))
+	if !ok || len(rest) < sha256.Size {
+		return false
+	}
+	body := rest[sha256.Size:]
+	return sha256.Sum256(body) == [sha256.Size]byte(rest) && proto.Unmarshal(body, state) == nil
+}
+
+// write replaces the file atomically, so that several processes can share it. Only this user can read it.
+func (c cacheFile) write(state proto.Message) error {
+	if c.path == "" {
+		return nil
+	}
+	if state == nil {
+		return ignoreMissing(os.Remove(c.path))
+	}
+	body, err := proto.Marshal(state)
+	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(c.path), 0o700)); err != nil {
+		return err
+	}
+	file, err := os.CreateTemp(filepath.Dir(c.path), "*.part")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file.Name())
+	hash := sha256.Sum256(body)
+	_, err = file.Write(slices.Concat([]byte(cacheMagic), hash[:], body))
+	if err = cmp.Or(err, file.Sync(), file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), c.path)
+}
+
+func ignoreMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
