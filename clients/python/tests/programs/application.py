@@ -1,0 +1,20 @@
+"""A WSGI application. BEFORE_FORK says what it does with its client when it is imported."""
+
+import os
+
+from store_client import Client
+
+client = Client()
+if os.environ["BEFORE_FORK"] == "used":
+    client.put("imported", "")
+    config = client.config("g", "n")
+
+
+def application(environ, start_response):
+    start_response("200 OK", [])
+    try:
+        client.put("requests", str(os.getpid()))
+        with client.config("g", "n") as own:
+            return [f"{os.getpid()} {own.current.content}".encode()]
+    except RuntimeError as error:
+        return [f"{os.getpid()} {error}".encode()]

@@ -1,0 +1,48 @@
+"""Forks while it has every kind of resource. Usage: forks.py COUNT"""
+
+import asyncio
+import os
+import sys
+from unittest import TestCase
+
+import grpc
+from store_client import Client, aio
+
+SUPPORT = os.environ.get("GRPC_ENABLE_FORK_SUPPORT")
+OLD = grpc.__version__.startswith("1.49.")
+
+raises = TestCase().assertRaisesRegex
+client, async_client = Client(), aio.Client()
+lock, watch, config = client.lock("l", ttl=90), client.watch("k"), client.config("g", "n")
+registration = client.register("s", "127.0.0.1", 1, ttl=90)
+asyncio.run(async_client.get("k"))
+
+
+def child():
+    assert not lock.valid
+    for use in (watch.next, lock.wait_lost, lambda: config.current):
+        with raises(RuntimeError, "parent process"):
+            use()
+    if SUPPORT == "0" or OLD:
+        for use in (client.get, client.watch):
+            with raises(RuntimeError, "make the first call after the fork"):
+                use("k")
+    else:
+        # With the parent's client id, a write would count as the retry of another one.
+        client.put("children", "", lease=client.lease(90).id)
+        assert asyncio.run(async_client.get("children")).version == 1
+    registration.drain(0)
+    lock.close()
+    client.close()
+
+
+for count in range(1, int(sys.argv[1]) + 1):
+    if not (pid := os.fork()):
+        child()
+        sys.exit()
+    code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+    assert code == 0 or (OLD and SUPPORT == "1" and code == os.EX_USAGE)  # Old gRPC's own handler can end the child.
+    client.put("k", "v", fence=lock.fence)
+    assert watch.next(90).entry.version == count
+    assert client.instances("s").current
+client.close()

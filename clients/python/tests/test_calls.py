@@ -1,0 +1,130 @@
+"""Keys, retries, outcomes, TLS and tokens."""
+
+import pickle
+
+import pytest
+from store_client import Client, Compare, Delete, Get, Put, StoreError
+from support import LONG, eventually, fails
+
+
+def test_keys(client):
+    assert client.get("é") is None
+    revision = client.put("é", b"\0\xff")
+    assert client.get("é") == ("é".encode(), b"\0\xff", 1, revision, revision, 0)
+    assert client.delete("", prefix=True) > revision
+    assert client.get("é") is None
+
+
+def test_scan_reads_all_pages(client):
+    for key in ("a1", "a2", "b"):
+        client.put(key, "x" * 600_000)
+    assert [entry.key for entry in client.scan("a")] == [b"a1", b"a2"]
+
+
+def test_both_branches_of_a_transaction(client):
+    arguments = [Compare("k", "version", "==", 0)], [Put("k", "v"), Get("k")], [Delete("k"), Get("k")]
+    first, second = client.txn(*arguments), client.txn(*arguments)
+    assert (first.succeeded, first.entries[0].value) == (True, b"v")
+    assert (second.succeeded, second.entries) == (False, (None,))
+
+
+def test_bad_input(client):
+    with fails("TOO_LARGE"):
+        client.put("k", bytes(5 << 20))
+    for call in (client.get, client.watch, client.lock, client.observe, client.instances):
+        with fails("INVALID_ARGUMENT"):
+            call("")
+    with pytest.raises(TypeError, match="str or bytes"):
+        client.put("k", None)
+    with pytest.raises(ValueError, match="operators"):
+        client.txn([Compare("k", "value", "=", "v")])
+    with pytest.raises(ValueError, match="ttl is nan"):
+        client.lease(float("nan"))
+
+
+def test_a_closed_client_refuses_calls(client):
+    client.get("k")
+    client.close()
+    for call in (client.get, client.delete, client.watch):
+        with fails("CANCELED", "closed"):
+            call("k")
+
+
+def test_a_write_with_a_lost_response_is_applied_once(connect, proxy):
+    client = connect(proxy.endpoint, ca="")
+    proxy.script("Put", "lose", "NO_LEADER", "lose")
+    revision = client.put("k", "v")
+    assert (client.get("k").version, client.get("k").mod_revision) == (1, revision)
+
+
+def test_a_definite_error_does_not_hide_an_earlier_attempt(connect, proxy):
+    client = connect(proxy.endpoint, ca="")
+    proxy.script("Put", "lose", "UNAUTHENTICATED")
+    with fails("OUTCOME_UNKNOWN", unknown=True) as caught:
+        client.put("k", "v")
+    assert not pickle.loads(pickle.dumps(caught.value)).not_applied
+    proxy.script("Put", "lose")
+    with fails("LEASE_NOT_FOUND"):
+        client.put("k", "v", lease=1)
+
+
+def test_a_write_is_not_applied_if_no_member_responds(connect, proxy, closed_port):
+    proxy.fault = lambda method: "hang"
+    with fails("UNREACHABLE"):
+        connect([closed_port, proxy.endpoint], ca="").put("k", "v", timeout=0.2)
+
+
+def test_failover(connect, node, closed_port):
+    assert connect([closed_port, node.endpoint]).put("k", "v")
+
+
+def test_streams_and_lock_waits_leave_a_hung_member(admin, proxy, second_proxy, background, history):
+    with Client([proxy.endpoint, second_proxy.endpoint], ca="") as client:
+        watch, instances, held = client.watch("k"), client.instances("s"), admin.client.lock("l", ttl=LONG)
+        waiting = background(client.lock, "l", ttl=LONG)
+        eventually(admin.waiters)
+        proxy.fault = lambda method: "hang"
+        background(client.get, "k", timeout=0.1)
+        revision = admin.client.put("k", "v")
+        admin.client.register("s", "127.0.0.1", 1)
+        assert watch.next(LONG).entry.mod_revision == revision
+        eventually(lambda: instances.current)
+        held.close()
+        assert waiting.result(LONG).token > held.token
+
+
+@pytest.mark.parametrize("mistake", ["port", "name", "ca", "plaintext", "tls"])
+def test_a_connection_error_names_its_cause(mistake, closed_port, proxy):
+    options, cause = {
+        "port": ({"endpoints": closed_port}, "check the port in"),
+        "name": ({"server_name": "other.invalid"}, "STORE_SERVER_NAME"),
+        "ca": ({"ca": "system"}, "STORE_CA"),
+        "plaintext": ({"ca": ""}, "TLS"),
+        "tls": ({"endpoints": proxy.endpoint}, "TLS"),
+    }[mistake]
+    for timeout in (0.2, 2, 20):  # On a busy machine, the handshake may not finish in time.
+        with Client(**options, timeout=timeout) as client, pytest.raises(StoreError) as caught:
+            client.put("k", "v")
+        assert caught.value.not_applied
+        if cause in caught.value.message:
+            return
+    pytest.fail(caught.value.message)
+
+
+def test_streams_continue_when_the_token_file_is_replaced(admin, tmp_path, history):
+    name, file = admin.client.namespace, tmp_path / "token"
+    old, new = (admin.call("Access.CreateToken", name=name + end, roles=["administrator"]).secret for end in "ab")
+    file.write_text(f"\ufeff{old}\r\n", encoding="utf-8")
+    with Client(token=f"@{file}") as client, Client(token=old) as fixed:
+        watch, config = client.watch("k"), client.config("g", "n")
+        fixed_config = fixed.config("g", "n")
+        admin.call("Access.RevokeToken", name=name + "a")
+        admin.publish("one")  # A member closes a stream before its next message.
+        assert fixed_config.wait_failed(LONG)
+        with fails("UNAUTHENTICATED") as caught:
+            client.put("k", "v")
+        assert old not in repr([caught.value, client, fixed, fixed_config.error])
+        revision = admin.client.put("k", "v")
+        file.write_text(new)
+        assert client.get("k").mod_revision == watch.next(LONG).entry.mod_revision == revision
+        eventually(lambda: config.current)
