@@ -27,6 +27,8 @@ def environment(node, monkeypatch):
     for name, value in {**values, "NAMESPACE": os.urandom(8).hex()}.items():
         monkeypatch.setenv(f"STORE_{name}", str(value))
     monkeypatch.setenv("no_proxy", "127.0.0.1")
+    # A test decides which member fails.
+    monkeypatch.setattr("store_client._members.choice", lambda endpoints: endpoints[0])
 
 
 @pytest.fixture

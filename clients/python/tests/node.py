@@ -28,7 +28,7 @@ class Node:
 def free_base_port():
     """Returns the first of five free ports, below the range of outgoing connections."""
     while True:
-        base = random.randrange(21000, 21500, 10)
+        base = random.randrange(10300, 11000, 10)  # Below the ports of the Java and Go tests.
         with suppress(OSError), ExitStack() as stack:
             for port in range(base, base + 5):
                 stack.enter_context(socket.create_server(("127.0.0.1", port)))

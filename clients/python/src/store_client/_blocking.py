@@ -66,7 +66,7 @@ class Config(_base.BaseConfig, _Handle):
     """A live configuration entry."""
 
     def wait_failed(self, timeout: float | None = None) -> bool:
-        """Waits for a permanent failure, such as a lost permission. Returns False after a close or the timeout."""
+        """Waits for a permanent failure, such as a revoked token. Returns False after a close or the timeout."""
         self._resource.changed.block(self._ended, timeout)
         return self.error is not None
 

@@ -7,7 +7,6 @@ from functools import partial
 
 from ._cache import FALLBACK_SECONDS, CacheFile
 from ._calls import jitter
-from ._errors import StoreError
 from ._listener import Callback
 from ._session import Resource, Session
 from ._settings import FilePath
@@ -28,6 +27,8 @@ class ConfigSubscriber(Resource):
     The shared stream cannot wait for a slow callback. When the queue is full, the subscription is cancelled instead,
     and later resumes after the last queued version.
     """
+
+    outlasts_refusal = True
 
     def __init__(
         self,
@@ -84,10 +85,6 @@ class ConfigSubscriber(Resource):
         self._in_step = False
         self._subscription = self.session.subscriptions.start(SubscriptionCommand(config=request), self._receive)
         await self._subscription.wait()
-
-    def can_retry(self, error: StoreError) -> bool:
-        # A member refuses an acknowledgement that crosses the removal of the entry, as when a canary is aborted.
-        return super().can_retry(error) or (error.code == "INVALID_ARGUMENT" and self._in_step)
 
     def _is_full(self) -> bool:
         return len(self._queue) >= _MAX_QUEUED_VERSIONS or self._queued_bytes >= _MAX_QUEUED_BYTES

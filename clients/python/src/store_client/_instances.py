@@ -69,6 +69,8 @@ def _convert(found: pb.Instance) -> Instance:
 class ServiceSubscriber(Feed[tuple[Instance, ...]]):
     """Follows one service, and keeps its last state during an outage."""
 
+    outlasts_refusal = True
+
     def __init__(self, session: Session, service: str, cache: FilePath | None) -> None:
         super().__init__(session, f"the subscription to service {service}", latest_only=True)
         # The usable instances and their cumulative weights, in one value so that readers see matching lists.

@@ -3,8 +3,9 @@
 import asyncio
 import sys
 import time
+from contextlib import suppress
 
-from ._calls import backoff
+from ._calls import backoff, jitter
 from ._connection import Method
 from ._errors import StoreError
 from ._session import Resource, Session
@@ -110,6 +111,20 @@ class LeaseKeeper(Resource):
             raise StoreError("LEASE_NOT_FOUND", f"lease {self.id} was not renewed within its TTL ({cause})")
 
     async def release(self) -> None:
+        try:
+            await self._revoke()
+        except StoreError:
+            self.session.spawn(self._revoke_later())
+            raise
+
+    async def _revoke_later(self) -> None:
+        """Keeps trying until the client is closed, so that the next holder of a lock need not wait for the TTL."""
+        while _now() < self._expires_at:
+            await asyncio.sleep(jitter.uniform(0.5, 1))
+            with suppress(StoreError):
+                return await self._revoke()
+
+    async def _revoke(self) -> None:
         try:
             if self.id:
                 await self.session.call(_REVOKE, pb.LeaseRevokeRequest(namespace=self.namespace, lease_id=self.id))

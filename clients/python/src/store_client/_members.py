@@ -1,6 +1,7 @@
 """Chooses the member for each attempt, and detects members that hang."""
 
 import time
+from secrets import choice
 
 from . import _process
 from ._connection import PING, Connection
@@ -21,7 +22,7 @@ class Members:
         self.closed = False
         self._settings = settings
         # These two change only under the process's lock.
-        self._preferred = settings.endpoints[0]
+        self._preferred = choice(settings.endpoints)  # The clients of a fleet then spread over the members.
         self._connections: dict[str, Connection] = {}
         self._avoid_until = dict.fromkeys(settings.endpoints, 0.0)
         self._suspects: set[Connection] = set()

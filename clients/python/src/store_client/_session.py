@@ -99,6 +99,9 @@ class Session(Calls):
 class Resource:
     """A background activity. Its flags only ever change from false to true."""
 
+    # An application may never notice the end of a subscription, so that keeps trying after losing permission or quota.
+    outlasts_refusal = False
+
     def __init__(self, session: Session, description: str) -> None:
         self.session = session
         self.namespace = session.settings.namespace
@@ -189,7 +192,7 @@ class Resource:
             await asyncio.gather(*self._tasks, return_exceptions=True)
             await self.release()
         except StoreError as error:
-            self.warn("could not be removed, and will expire", error)
+            self.warn("could not be removed yet", error)
         finally:
             self.session.resources.discard(self)
             self.closed = True
@@ -199,6 +202,8 @@ class Resource:
         if error.code == "UNAUTHENTICATED":
             # A new subscription gets a second try, because the shared stream may have had the previous token.
             return self.session.settings.token.reloads and (self._established or not self._interruption)
+        if error.code in ("PERMISSION_DENIED", "QUOTA_EXCEEDED"):
+            return self.outlasts_refusal and self._established
         return error.code in RETRYABLE or (error.code == "INTERNAL" and self._established)
 
     def connected(self) -> None:
@@ -218,6 +223,8 @@ class Resource:
                 except StoreError as error:
                     if not self.can_retry(error):
                         raise
+                    if error.code not in RETRYABLE and error.code != getattr(self._interruption, "code", None):
+                        self.warn("was refused, and keeps trying", error)
                     if not self._interruption:
                         log.info("%s is interrupted, and will resume: %s", self.description, error)
                         # A stream that fails right after its start must still back off.

@@ -69,7 +69,7 @@ class Config(_base.BaseConfig, _Handle):
     """A live configuration entry."""
 
     async def wait_failed(self, timeout: float | None = None) -> bool:
-        """Waits for a permanent failure, such as a lost permission. Returns False after a close or the timeout."""
+        """Waits for a permanent failure, such as a revoked token. Returns False after a close or the timeout."""
         await self._resource.changed.wait(self._ended, timeout)
         return self.error is not None
 
