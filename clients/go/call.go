@@ -109,6 +109,7 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 	}
 	var history attemptHistory
 	var m *member
+	var token *loadedToken
 	for attempts, timeouts := 1, 0; ; attempts++ {
 		left := time.Until(deadline)
 		switch {
@@ -123,13 +124,15 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 			continue
 		}
 		m = c.members.pick(m)
-		token := c.token.current()
-		err := c.try(ctx, m, left, attempt)
+		if !history.maybeApplied { // Members do not recognize the operation id under a token with other roles.
+			token = c.token.get(tokenReloadInterval)
+		}
+		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, attempt)
 		if err == nil {
 			return nil
 		}
 		history.add(m, err, c.mutates)
-		if !err.Code.retryable() && !c.token.replaces(token, err) {
+		if !err.Code.retryable() && (history.maybeApplied || !c.token.replaces(token.value, err)) {
 			return history.result(err)
 		}
 		if c.atMostOnce && history.maybeApplied && ctx.Err() == nil && time.Now().Before(deadline) {
@@ -146,11 +149,13 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 
 // try runs one attempt, and records what its failure says about the member.
 func (c caller) try(ctx context.Context, m *member, left time.Duration, attempt attemptFunc) *Error {
-	deadline := time.Now().Add(min(left, c.perAttempt))
+	began := time.Now()
+	deadline := began.Add(min(left, c.perAttempt))
 	attemptCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	sent, failure := attempt(attemptCtx, m)
 	if failure == nil {
+		m.timingOutSince.Store(nil)
 		return nil
 	}
 	err := translate(failure, sent)
@@ -161,7 +166,7 @@ func (c caller) try(ctx context.Context, m *member, left time.Duration, attempt 
 	if timedOut && left >= min(c.perAttempt, c.total-minRetryTime) {
 		c.members.leave(m)
 		m.markUnresponsive()
-	} else if !timedOut || !sent { // A caller's own short deadline proves nothing about a connected member.
+	} else if !timedOut || !sent || m.recordTimeout(began) >= c.perAttempt { // One short deadline proves nothing.
 		c.members.leave(m)
 	}
 	return err

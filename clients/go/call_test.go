@@ -114,3 +114,16 @@ func TestMemberWithoutSubscriptions(t *testing.T) {
 		f.equal(strings.Contains(err.Error(), "0.3.0 or newer"), true)
 	})
 }
+
+func TestShortDeadlinesLeaveHungMember(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		first, second := f.proxy(), f.proxy()
+		client := f.clientVia(3*time.Second, first, second)
+		first.inject(hang)
+		f.eventually(func() bool {
+			ctx, cancel := context.WithTimeout(f.ctx, 300*time.Millisecond)
+			defer cancel()
+			return errOf(client.Put(ctx, "a", nil)) == nil
+		})
+	})
+}

@@ -36,7 +36,7 @@ func (c Config) Content() string {
 }
 
 // Decode stores the content in v by the rules of json.Unmarshal. The cluster converts YAML, TOML, INI, properties and
-// dotenv entries to JSON.
+// dotenv entries to JSON. The last three have only strings, so a numeric field needs the tag `json:",string"`.
 func (c Config) Decode(v any) error {
 	if c.entry == nil || len(c.entry().GetJson()) == 0 {
 		return errorf(ErrInvalidArgument, "%s/%s is deleted, or is not one document of a structured type such as JSON or YAML", c.Group, c.Name)
@@ -56,7 +56,8 @@ type ConfigOptions struct {
 	// Canary releases select instances by InstanceID and Labels. Only an instance with an id has a rollout status.
 	InstanceID string
 	Labels     map[string]string
-	// CacheDir keeps the last version that a subscription has accepted, so that it can start during an outage.
+	// CacheDir keeps the last version that a subscription has accepted, so that it can start during an outage. That may be a
+	// canary version, so use one directory for each instance.
 	CacheDir string
 	// CacheSecrets also writes secret entries to the cache, unencrypted.
 	CacheSecrets bool

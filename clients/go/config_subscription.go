@@ -198,7 +198,7 @@ func (s *ConfigSubscription) offer(config Config) (failure string) {
 		failure = "the reason is withheld, because the entry is secret"
 	default:
 		// The limit is 1024 UTF-16 units, and a rune has up to two.
-		failure = fmt.Sprintf("%.512s", strings.ToValidUTF8(cmp.Or(err.Error(), "rejected"), "?"))
+		failure = fmt.Sprintf("%.512s", strings.ToValidUTF8(cmp.Or(fmt.Sprint(err), "rejected"), "?"))
 	}
 	if err != nil && s.stream.err() == nil {
 		s.stream.client.log.Warn("store: version rejected", "stream", s.stream.what, "version", config.Version, "reason", failure)

@@ -181,3 +181,12 @@ func TestSecretIsNeitherCachedNorPrinted(t *testing.T) {
 		f.is(errOf(reader.SubscribeConfig(f.ctx, "g", "n", store.ConfigOptions{}, func(context.Context, store.Config) error { return nil })), store.ErrPermissionDenied)
 	})
 }
+
+func TestTypedNilErrorRejects(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		f.publish("one")
+		apply := func(context.Context, store.Config) error { return (*store.Error)(nil) }
+		_, accepted := must(f.admin.SubscribeConfig(f.ctx, "g", "n", store.ConfigOptions{}, apply)).Current()
+		f.equal(accepted, false)
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"net"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -34,6 +35,28 @@ func transportCredentials(s *settings) (credentials.TransportCredentials, error)
 	if strings.Contains(ca+cert+key, "-----BEGIN") { // The error for a missing file would quote the private key.
 		return nil, errorf(ErrInvalidArgument, "STORE_CA, STORE_CERT and STORE_KEY take file names, not PEM text")
 	}
+	load := func() (credentials.TransportCredentials, error) { return loadTLS(ca, name, cert, key) }
+	first, err := load()
+	return reloadingTLS{first, load}, err
+}
+
+// reloadingTLS reads the files again for each connection, so that certificates and CAs can be rotated.
+type reloadingTLS struct {
+	credentials.TransportCredentials
+	load func() (credentials.TransportCredentials, error)
+}
+
+func (r reloadingTLS) Clone() credentials.TransportCredentials { return r }
+
+func (r reloadingTLS) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	current, err := r.load()
+	if err != nil {
+		current = r.TransportCredentials // The files are being replaced, or were only there for the start.
+	}
+	return current.ClientHandshake(ctx, authority, raw)
+}
+
+func loadTLS(ca, name, cert, key string) (credentials.TransportCredentials, error) {
 	config := &tls.Config{ServerName: name, MinVersion: tls.VersionTLS12}
 	if ca != "" && ca != "system" {
 		pem, err := readFile(ca)
@@ -46,16 +69,11 @@ func transportCredentials(s *settings) (credentials.TransportCredentials, error)
 		}
 	}
 	if cert != "" {
-		first, err := loadCertificate(cert, cmp.Or(key, cert))
+		pair, err := loadCertificate(cert, cmp.Or(key, cert))
 		if err != nil {
 			return nil, errorf(ErrInvalidArgument, "STORE_CERT and STORE_KEY: %v", err)
 		}
-		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			if renewed, err := loadCertificate(cert, cmp.Or(key, cert)); err == nil {
-				return &renewed, nil
-			}
-			return &first, nil // The files are probably being replaced.
-		}
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
 	}
 	return credentials.NewTLS(config), nil
 }
@@ -97,19 +115,19 @@ type loadedToken struct {
 
 func newTokenSource(setting string) (*tokenSource, error) {
 	t := &tokenSource{}
-	value := setting
+	value, source := setting, "STORE_TOKEN"
 	if file, ok := strings.CutPrefix(setting, "@"); ok {
 		content, err := readFile(file)
 		if err != nil {
 			return nil, errorf(ErrInvalidArgument, "STORE_TOKEN: %v", err)
 		}
-		value = string(bytes.TrimSpace(content))
+		value, source = string(bytes.TrimSpace(content)), "the token file "+file
 		if info, err := os.Stat(file); err != nil || info.Mode().IsRegular() { // A pipe can be read only once.
 			t.file = file
 		}
 	}
 	if setting != "" && !validToken(value) {
-		return nil, errorf(ErrInvalidArgument, "STORE_TOKEN: no token (expected: 1 to %d ASCII characters without spaces)", maxTokenBytes)
+		return nil, errorf(ErrInvalidArgument, "%s has no token (expected: one line of 1 to %d ASCII characters, not UTF-16)", source, maxTokenBytes)
 	}
 	t.loaded.Store(newLoadedToken(value))
 	return t, nil
@@ -153,7 +171,13 @@ func (t *tokenSource) replaces(used string, err *Error) bool {
 	return err.Code == ErrUnauthenticated && t.get(0).value != used
 }
 
-func (t *tokenSource) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+// tokenKey is the context key of the token that a call must use instead of the current one.
+type tokenKey struct{}
+
+func (t *tokenSource) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	if token, ok := ctx.Value(tokenKey{}).(*loadedToken); ok {
+		return token.headers, nil
+	}
 	return t.get(tokenReloadInterval).headers, nil
 }
 

@@ -2,7 +2,9 @@ package store_test
 
 import (
 	"crypto/tls"
+	"encoding/pem"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -97,5 +99,16 @@ func TestStreamsOutlastTokenOnlyIfItIsInFile(t *testing.T) {
 		f.equal(must(watch.Next(f.ctx)).Revision, revision)
 		f.equal(await(f, versions).Content(), "one")
 		f.ok(registration.Context().Err())
+	})
+}
+
+func TestRotatedCAIsTrusted(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		other := httptest.NewTLSServer(nil)
+		other.Close()
+		file := f.file(string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: other.Certificate().Raw})))
+		client := f.client(store.WithCA(file))
+		f.ok(os.WriteFile(file, must(os.ReadFile(os.Getenv("STORE_CA"))), 0o600))
+		must(client.Put(f.ctx, "a", nil))
 	})
 }

@@ -42,14 +42,13 @@ const (
 )
 
 const (
-	codeCanceled         Code = "CANCELED"
-	codeConnectionLost   Code = "CONNECTION_LOST"
-	codeDeadline         Code = "DEADLINE_EXCEEDED"
-	codeInstanceNotFound Code = "INSTANCE_NOT_FOUND"
-	codeInternal         Code = "INTERNAL"
-	codeOverloaded       Code = "OVERLOADED"
-	codeResultTooLarge   Code = "RESULT_TOO_LARGE"
-	codeUnimplemented    Code = "UNIMPLEMENTED"
+	codeCanceled       Code = "CANCELED"
+	codeConnectionLost Code = "CONNECTION_LOST"
+	codeDeadline       Code = "DEADLINE_EXCEEDED"
+	codeInternal       Code = "INTERNAL"
+	codeOverloaded     Code = "OVERLOADED"
+	codeResultTooLarge Code = "RESULT_TOO_LARGE"
+	codeUnimplemented  Code = "UNIMPLEMENTED"
 )
 
 // memberFault reports whether another member might serve the same request.
@@ -163,7 +162,9 @@ func connectionHint(message string) string {
 		return "; set STORE_SERVER_NAME to a name in the member's certificate"
 	case strings.Contains(message, "remote error: tls"):
 		return "; check the port, and the client certificate in STORE_CERT"
-	case containsAny(message, "not look like a TLS handshake", "handshake failed: EOF", "handshake failed: read"):
+	case containsAny(message, "handshake failed: EOF", "handshake failed: read"):
+		return "; a proxy or the member has dropped the connection, or the member serves plaintext"
+	case strings.Contains(message, "not look like a TLS handshake"):
 		return "; if the member serves plaintext instead of TLS, unset STORE_CA"
 	case containsAny(message, "server preface", "INADEQUATE_SECURITY"):
 		return "; check the port, and set STORE_CA if the member requires TLS"

@@ -19,6 +19,9 @@ func (c *Client) StartWithFirstMember() *Client {
 	return c
 }
 
+// ExpireLocally has the effect of an outage that lasts for the TTL.
+func (l *Lock) ExpireLocally() { l.lease.lose(errorf(ErrLeaseNotFound, "expired")) }
+
 func TestClientsSpreadOverMembers(t *testing.T) {
 	first := map[string]bool{}
 	for range 100 {

@@ -48,6 +48,7 @@ type Lease struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	revoked release
+	discard sync.Once // Revokes the lease after its loss.
 
 	mu      sync.Mutex
 	expires time.Time
@@ -106,6 +107,12 @@ func (l *Lease) Revoke(ctx context.Context) error {
 	if l.Err() == nil {
 		l.cancel(closedError("lease"))
 	}
+	if !errors.Is(l.Err(), ErrClosed) { // The cluster may still have the lease, because an outage restarts its TTL.
+		l.discard.Do(func() { l.client.spawn(func() { l.retryRevoke(l.revoke()) }) })
+	}
+	if context.Cause(ctx) == l.Err() { // The caller has passed the lease's own context, which has just ended.
+		ctx = context.WithoutCancel(ctx)
+	}
 	return l.revoked.wait(ctx)
 }
 
@@ -132,7 +139,13 @@ func (l *Lease) run() {
 	}
 	err := l.revoke()
 	l.revoked.finish(err)
-	for err != nil && c.transient(err) && time.Now().Before(l.expiry()) && c.sleep(c.ctx, jitter(time.Second)) {
+	l.retryRevoke(err)
+}
+
+// retryRevoke repeats a failed revocation for one TTL.
+func (l *Lease) retryRevoke(err error) {
+	c, deadline := l.client, time.Now().Add(l.ttl)
+	for err != nil && c.transient(err) && time.Now().Before(deadline) && c.sleep(c.ctx, jitter(time.Second)) {
 		err = l.revoke()
 	}
 }

@@ -152,3 +152,19 @@ func TestObserverFollowsElection(t *testing.T) {
 		f.equal(must(observer.Next(f.ctx)), nil)
 	})
 }
+
+func TestUnlockWithTheLocksOwnContext(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		lock := must(f.admin.Lock(f.ctx, "l", time.Hour))
+		f.ok(lock.Unlock(lock.Context()))
+	})
+}
+
+func TestUnlockFreesLockThatOnlyTheClientHasLost(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		lock := must(f.admin.Lock(f.ctx, "l", time.Hour))
+		lock.ExpireLocally()
+		f.is(lock.Unlock(f.ctx), store.ErrLockLost)
+		must(f.admin.Lock(f.ctx, "l", time.Hour))
+	})
+}

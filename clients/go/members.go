@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"net/url"
@@ -28,10 +29,18 @@ type member struct {
 	// connection of their own, where they cannot starve calls, heartbeats and subscriptions.
 	calls, waits *grpc.ClientConn
 
+	timingOutSince atomic.Pointer[time.Time] // The start of the first call that has timed out since the last success.
+
 	mu            sync.Mutex
 	responsive    context.Context // Ends, and is replaced, when a call finds the member unresponsive.
 	endResponsive context.CancelFunc
 	subscriptions *subscriptionStream
+}
+
+// recordTimeout returns for how long the calls to the member have been timing out.
+func (m *member) recordTimeout(began time.Time) time.Duration {
+	m.timingOutSince.CompareAndSwap(nil, &began)
+	return time.Since(*cmp.Or(m.timingOutSince.Load(), &began))
 }
 
 // onUnresponsive runs f when a call next finds the member unresponsive.

@@ -35,6 +35,15 @@ func refusal(code string) error {
 	return must(status.New(codes.Unavailable, "refused").WithDetails(&errdetails.ErrorInfo{Domain: "store.dev", Reason: code})).Err()
 }
 
+func refuse(method, code string) fault {
+	return func(_ context.Context, called string, _ bool) error {
+		if called == method {
+			return refusal(code)
+		}
+		return nil
+	}
+}
+
 // proxy stands for a member. It serves plaintext, and forwards all calls to the node.
 type proxy struct {
 	address string

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,7 +77,7 @@ func (c *Client) register(ctx context.Context, instance Instance, ttl time.Durat
 }
 
 // Context returns a context that ends when the heartbeats stop: on deregistration, or when the cluster refuses a token
-// that cannot be replaced. context.Cause returns the reason.
+// that cannot be replaced, or an invalid instance. context.Cause returns the reason.
 func (r *Registration) Context() context.Context { return r.ctx }
 
 // Drain stops new traffic to the instance, waits for the grace period, and deregisters the instance. Keep serving
@@ -89,11 +88,11 @@ func (r *Registration) Drain(ctx context.Context, grace time.Duration) error {
 		request := &pb.UpdateInstanceRequest{Namespace: conn.namespace, Operation: id, Ref: r.ref, Draining: proto.Bool(true)}
 		return pb.NewDiscoveryClient(conn).UpdateInstance(ctx, request)
 	})
-	if err == nil || errors.Is(err, codeInstanceNotFound) {
-		err = nil
-		r.client.sleep(ctx, grace)
+	if err != nil {
+		r.cancel(closedError("registration")) // A deregistration stops new traffic too.
 	}
-	return cmp.Or(r.Deregister(ctx), err)
+	r.client.sleep(ctx, grace)
+	return r.Deregister(ctx)
 }
 
 // Deregister stops the heartbeats and removes the instance. If ctx ends, the request goes on in the background. If the
@@ -106,16 +105,19 @@ func (r *Registration) Deregister(ctx context.Context) error {
 func (r *Registration) run(registered time.Time) {
 	c := r.client
 	due := registered.Add(renewalInterval(r.ttl))
+	var logged Code
 	for failures := 0; c.sleep(r.ctx, time.Until(due)); {
 		due = time.Now().Add(renewalInterval(r.ttl))
 		switch err := r.heartbeat(); {
 		case err == nil || r.ctx.Err() != nil:
-			failures = 0
-		case errors.Is(err, ErrUnauthenticated) && !c.transient(err):
+			failures, logged = 0, ""
+		case errors.Is(err, ErrUnauthenticated) && !c.transient(err), errors.Is(err, ErrInvalidArgument), errors.Is(err, ErrTooLarge):
 			c.log.Error("store: heartbeats stopped", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
 			r.cancel(err)
 		default:
-			if failures++; failures == 1 {
+			failures++
+			if code := translate(err, true).Code; code != logged {
+				logged = code
 				c.log.Warn("store: heartbeat failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
 			}
 			due = time.Now().Add(backoff(failures, time.Second))

@@ -148,3 +148,27 @@ func TestApplicationRestartsDuringOutage(t *testing.T) {
 		f.eventually(func() bool { return must(service.Pick()).Port == 81 })
 	})
 }
+
+func TestInvalidInstanceIsReportedAfterOutage(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		p := f.proxy()
+		p.disconnect()
+		invalid := store.Instance{Service: "no spaces", Address: "127.0.0.1", Port: 80}
+		registration := must(f.clientVia(testTimeout, p).RegisterEventually(f.ctx, invalid, time.Hour))
+		p.inject(nil)
+		await(f, registration.Context().Done())
+		f.is(context.Cause(registration.Context()), store.ErrInvalidArgument)
+	})
+}
+
+func TestFailedDrainDeregistersAndStillWaits(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		p := f.proxy()
+		registration := must(f.clientVia(testTimeout, p).Register(f.ctx, instance("a", 80, 1), time.Hour))
+		p.inject(refuse("UpdateInstance", "NO_SPACE"))
+		drained := async(func() error { return registration.Drain(f.ctx, time.Hour) })
+		f.eventually(func() bool { return len(f.registered()) == 0 })
+		f.put("round trip", "")
+		f.equal(len(drained), 0)
+	})
+}
