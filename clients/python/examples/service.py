@@ -31,7 +31,8 @@ class Checkout(BaseHTTPRequestHandler):
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 with Client() as client, ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Checkout) as server:
     port, cache = server.server_port, sys.argv[2]
-    client.config("checkout", "app.yaml", apply, instance=f"checkout-{port}", cache=cache)
+    if not client.config("checkout", "app.yaml", apply, instance=f"checkout-{port}", cache=cache).current:
+        sys.exit("checkout/app.yaml is missing, or has no valid fee")
     prices = client.instances("prices", cache=cache)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     registration = client.register("checkout", "127.0.0.1", port, required=False)

@@ -128,3 +128,28 @@ def test_streams_continue_when_the_token_file_is_replaced(admin, tmp_path, histo
         file.write_text(new)
         assert client.get("k").mod_revision == watch.next(LONG).entry.mod_revision == revision
         eventually(lambda: config.current)
+
+
+def test_a_rotated_ca_is_trusted(node, tmp_path):
+    ca = tmp_path / "ca"
+    ca.write_text("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
+    with Client(ca=ca) as client:
+        ca.write_bytes(node.ca.read_bytes())
+        assert client.get("k") is None
+
+
+def test_mistakes_name_their_cause(admin, node, tmp_path, monkeypatch):
+    (tmp_path / "cut").write_bytes(node.ca.read_bytes()[:200])
+    mistakes = {
+        "no complete": lambda: Client(ca=tmp_path / "cut"),
+        "does not belong": lambda: Client(cert=node.ca, key=node.ca.with_name("node1-key.pem")),
+        "@FILE": lambda: Client(token=tmp_path),
+        "number of seconds": lambda: Client(timeout="5"),
+        "must be strings": lambda: admin.client.config("g/n", print),
+        "lock.fence": lambda: admin.client.put("k", "v", fence=5),
+        "then=": lambda: admin.client.txn([Put("k", "v")]),
+        "STORE_ENDPOINTS": lambda: (monkeypatch.setenv("STORE_ENDPOINTS", ""), Client()),
+    }
+    for message, mistake in mistakes.items():
+        with pytest.raises((TypeError, ValueError), match=message):
+            mistake()

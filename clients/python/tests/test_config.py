@@ -131,3 +131,25 @@ def test_secrets_stay_out_of_caches_and_messages(client, admin, tmp_path, caplog
     assert "ValueError" in caplog.text and "horse" not in caplog.text + repr(config.current)
     client.config("g", "n", cache=tmp_path, cache_secrets=True)
     assert b"horse" in next(tmp_path.iterdir()).read_bytes()
+
+
+def test_a_restart_keeps_the_version_before_a_rejected_deletion(admin, tmp_path):
+    admin.publish("1")
+    admin.client.config("g", "n", number, cache=tmp_path).close()
+    admin.call("Config.Delete", deletions=[{"key": KEY}])
+    assert admin.client.config("g", "n", number, cache=tmp_path).current.content == "1"
+    assert admin.client.config("g", "n", cache=tmp_path).current is None
+
+
+def test_a_cached_version_is_reported_as_running(admin, tmp_path):
+    admin.publish("1")
+    admin.client.config("g", "n", cache=tmp_path).close()
+    admin.publish("x")
+    admin.client.config("g", "n", number, instance="i", cache=tmp_path)
+    eventually(lambda: any(running == 1 and failure for running, failure in admin.receipts()))
+
+
+def test_a_placeholder_leads_to_a_secret(client, admin):
+    admin.publish("password: horse", "db", type="CONFIG_TYPE_YAML", secret=True)
+    admin.publish('password: "${g/db:password}"', type="CONFIG_TYPE_YAML")
+    assert client.resolve_config("g", "n").data() == {"password": "horse"}

@@ -114,3 +114,16 @@ def test_gunicorn_with_a_master_that_calls_and_registers(admin, gunicorn):
 def test_the_pytest_plugin_does_not_import_grpc():
     with python("-c", "import sys, store_client.pytest_plugin; assert 'grpc' not in sys.modules") as process:
         assert process.wait(LONG) == 0
+
+
+def test_gevent_is_refused(capfd):
+    with python("-c", "import gevent.monkey; gevent.monkey.patch_all()" + PRELUDE + RESOURCES) as process:
+        assert process.wait(LONG) == 1
+    assert "needs real threads" in capfd.readouterr().err
+
+
+def test_a_fork_warns_once_about_a_subscription(capfd):
+    script = "import os\nclient.config('g', 'n', print)\nfor _ in range(2): os.fork() or os._exit(0)"
+    with python("-c", PRELUDE + script) as process:
+        assert process.wait(LONG) == 0
+    assert capfd.readouterr().err.count("does not update forked workers") == 1

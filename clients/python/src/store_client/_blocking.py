@@ -7,7 +7,7 @@ from typing import Generic, TypeVar, cast
 import grpc
 from google.protobuf.empty_pb2 import Empty
 
-from . import _base, _kv
+from . import _base, _config, _kv
 from ._config import ConfigSubscriber
 from ._connection import PING, open_channel
 from ._instances import ServiceSubscriber
@@ -15,7 +15,7 @@ from ._lease import LeaseKeeper
 from ._listener import listener
 from ._locks import LockHolder, Observer
 from ._registration import Registrar, describe
-from ._session import Feed
+from ._session import Feed, Session
 from ._settings import FilePath
 from ._values import Compare, ConfigVersion, Entry, Event, Fence, Instance, Leader, Snapshot, TxnResult
 from ._watch import Watcher
@@ -24,11 +24,16 @@ _T = TypeVar("_T")
 _H = TypeVar("_H", bound="_Handle")
 
 
+def _close_seconds(session: Session) -> float:
+    """Limits the wait for a close, which cannot finish while a signal handler has interrupted gRPC."""
+    return 2 * session.settings.timeout + 3
+
+
 class _Handle(_base.BaseHandle):
     def close(self) -> None:
         """Closes, revokes, releases or deregisters. During an outage it logs a warning, and the resource expires."""
         self._resource.close()
-        self._resource.changed.block(self._resource.is_closed)
+        self._resource.changed.block(self._resource.is_closed, _close_seconds(self._resource.session))
 
     def __enter__(self: _H) -> _H:
         return self
@@ -92,7 +97,7 @@ class Registration(_Handle):
     def drain(self, seconds: float) -> None:
         """Stops new traffic, waits so that callers notice it and finish their requests, and deregisters."""
         self._resource.drain(seconds)
-        self._resource.changed.block(self._resource.is_closed)
+        self._resource.changed.block(self._resource.is_closed, seconds + _close_seconds(self._resource.session))
 
 
 def _open(handle: _H) -> _H:
@@ -233,6 +238,13 @@ class Client(_base.BaseClient):
         subscriber = ConfigSubscriber(self._session(), group, name, callback, instance, labels, cache, cache_secrets)
         return _open(Config(subscriber))
 
+    def resolve_config(
+        self, group: str, name: str, *, instance: str = "", labels: Mapping[str, str] | None = None
+    ) -> ConfigVersion:
+        """Reads an entry once, with its placeholders replaced. The result may therefore contain secrets."""
+        request = _config.resolve_request(self._namespace, group, name, instance, labels)
+        return _config.to_version(self._session().call_blocking(_config.GET, request).entry)
+
     def channel(self) -> grpc.Channel:
         """Opens a channel to a reachable member, for a generated stub. Pass `metadata()` to each call, and close it."""
         session = self._session()
@@ -242,7 +254,7 @@ class Client(_base.BaseClient):
     def close(self) -> None:
         """Closes everything that this process has opened with the client, and then its connections."""
         if session := self._start_closing():
-            session.changed.block(lambda: session.closed)
+            session.changed.block(lambda: session.closed, _close_seconds(session))
 
     def __enter__(self) -> "Client":
         return self

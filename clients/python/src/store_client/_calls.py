@@ -128,6 +128,7 @@ class _Retry:
     """The retry state of one call. It does no network I/O, so blocking and asyncio calls share it."""
 
     metadata: Metadata = ()
+    _token: Metadata = ()
     # The connection of the step in flight; None if the step failed before it was started.
     _connection: Connection | None = None
     _pinging = False
@@ -164,7 +165,9 @@ class _Retry:
         if self._pinging:
             self.metadata = ()
             return connection, PING, b"", seconds
-        self.metadata = calls.settings.token.metadata()
+        if not self._maybe_applied:  # Members do not recognize the operation id under a token with other roles.
+            self._token = calls.settings.token.metadata()
+        self.metadata = self._token
         return connection, self._method, payload, seconds
 
     def succeeded(self, response: Any) -> bool:
@@ -192,7 +195,7 @@ class _Retry:
             delay = max(delay, float(requested) / 1000)
         new_token = error.code == "UNAUTHENTICATED" and settings.token.metadata(0) != self.metadata
         in_time = time.monotonic() + delay + _MIN_REMAINING_SECONDS < self._deadline
-        if in_time and (error.code in RETRYABLE or new_token):
+        if in_time and (error.code in RETRYABLE or (new_token and not self._maybe_applied)):
             return delay
         raise self._final(error) from None
 

@@ -7,6 +7,7 @@ from functools import partial
 
 from ._cache import FALLBACK_SECONDS, CacheFile
 from ._calls import jitter
+from ._connection import Method
 from ._listener import Callback
 from ._session import Resource, Session
 from ._settings import FilePath
@@ -19,6 +20,28 @@ from .v1.subscription_pb2 import SubscriptionCommand, SubscriptionUpdate
 _MAX_QUEUED_VERSIONS = 1024
 _MAX_QUEUED_BYTES = 16 << 20
 _CLOSE_GRACE_SECONDS = 2.0
+
+GET = Method("Config/Get", pb.ConfigGetResponse)
+
+
+def resolve_request(
+    namespace: str, group: str, name: str, instance: str, labels: Mapping[str, str] | None
+) -> pb.ConfigGetRequest:
+    key, identity = pb.ConfigKey(group=group, name=name), pb.ConfigInstance(id=instance, labels=labels)
+    return pb.ConfigGetRequest(namespace=namespace, key=key, seen_by=identity, resolve=True, with_json=True)
+
+
+def to_version(entry: pb.ConfigEntry, *, cached: bool = False) -> ConfigVersion:
+    return ConfigVersion(
+        group=entry.key.group,
+        name=entry.key.name,
+        version=entry.version,
+        deleted=entry.deleted or not entry.version,
+        secret=entry.secret,
+        cached=cached,
+        content=entry.content.decode(),
+        _json=entry.json or entry.json_documents,
+    )
 
 
 class ConfigSubscriber(Resource):
@@ -41,6 +64,8 @@ class ConfigSubscriber(Resource):
         cache: FilePath | None,
         cache_secrets: bool,
     ) -> None:
+        if not all(isinstance(text, str) for text in (group, name, instance, *(labels or {}).values())):
+            raise TypeError('group, name, instance and labels must be strings, as in config("shop", "app.yaml", apply)')
         super().__init__(session, f"the subscription to {group}/{name}")
         self.current: ConfigVersion | None = None
         self._key = pb.ConfigKey(group=group, name=name)
@@ -48,6 +73,7 @@ class ConfigSubscriber(Resource):
         self._callback = callback
         self._cache = None if cache is None else CacheFile(cache, "config", self.namespace, group, name)
         self._cache_secrets = cache_secrets
+        self._existed = False  # Whether the cache had a version of the entry at the start.
         self._queue: deque[pb.ConfigEntry] = deque()
         self._queued_bytes = 0
         self._applying: asyncio.Task[None] | None = None
@@ -63,10 +89,15 @@ class ConfigSubscriber(Resource):
         self._ack_delay = 0.0
         self._ack_timer: asyncio.TimerHandle | None = None
 
+    def _warn_about_fork(self) -> None:
+        self.warn("does not update forked workers", "if they need it, subscribe there (gunicorn: omit --preload)")
+
     async def run(self) -> None:
+        self.session.process.fork_warnings.add(self._warn_about_fork)
         saved = await in_thread(partial(self._cache.read, pb.ConfigEntry)) if self._cache else None
         if saved is not None and saved.secret and not self._cache_secrets:
             saved = None
+        self._existed = saved is not None and not saved.deleted and saved.version > 0
         self.spawn(partial(self._deliver, saved))
         await self.keep_streaming(self._stream, 0 if saved is None else FALLBACK_SECONDS + 1)
 
@@ -131,16 +162,7 @@ class ConfigSubscriber(Resource):
             self.set_ready()
 
     async def _apply(self, entry: pb.ConfigEntry, *, cached: bool) -> None:
-        version = ConfigVersion(
-            group=self._key.group,
-            name=self._key.name,
-            version=entry.version,
-            deleted=entry.deleted or not entry.version,
-            secret=entry.secret,
-            cached=cached,
-            content=entry.content.decode(),
-            _json=entry.json or entry.json_documents,
-        )
+        version = to_version(entry, cached=cached)
         failure = None if self._runs(version) else await self._callback(version)
         if failure is not None:
             reason = _reason(failure, entry.secret)
@@ -151,7 +173,8 @@ class ConfigSubscriber(Resource):
             return
         self.current = None if version.deleted else version
         if cached:
-            return
+            self._accepted = pb.ConfigAck(key=self._key, version=entry.version)
+            return self._acknowledge()
         if self._cache:
             await in_thread(partial(self._cache.write, None if entry.secret and not self._cache_secrets else entry))
         self._accepted, self._rejected = pb.ConfigAck(key=self._key, version=entry.version), None
@@ -163,7 +186,8 @@ class ConfigSubscriber(Resource):
         """Whether the version only confirms the state with which the application has started."""
         current = self.current
         if current is None:
-            return version.deleted
+            # A restarted application gets the same chance to reject a deletion as a running one.
+            return version.deleted and (self.ready or not self._existed)
         return current.cached and (current.version, current.content) == (version.version, version.content)
 
     def _acknowledge(self) -> None:
@@ -175,6 +199,7 @@ class ConfigSubscriber(Resource):
                 self._subscription.send(SubscriptionCommand(ack=ack))
 
     async def release(self) -> None:
+        self.session.process.fork_warnings.discard(self._warn_about_fork)
         # The wait is limited, because the callback may be blocked, or may itself be closing the subscription.
         if self._applying:
             await asyncio.wait([self._applying], timeout=_CLOSE_GRACE_SECONDS)

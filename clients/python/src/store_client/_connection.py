@@ -66,7 +66,7 @@ def open_channel(api: Any, settings: Settings, address: str) -> Any:
         return api.insecure_channel(f"dns:///{address}", options)
     if settings.server_name:
         options.append(("grpc.ssl_target_name_override", settings.server_name))
-    credentials = grpc.ssl_channel_credentials(settings.ca, settings.key, settings.cert)
+    credentials = grpc.ssl_channel_credentials(*settings.pems())
     return api.secure_channel(f"dns:///{address}", credentials, options)
 
 

@@ -83,10 +83,14 @@ def txn_result(response: pb.TxnResponse) -> TxnResult:
 
 
 def _guards(fence: Fence | None) -> list[LockGuard]:
+    if not isinstance(fence, Fence | None):
+        raise TypeError(f"fence must be a Fence, such as lock.fence, not {type(fence).__name__}")
     return [] if fence is None else [LockGuard(name=fence.lock, token=fence.token)]
 
 
 def _compare(compare: Compare) -> pb.Compare:
+    if not isinstance(compare, Compare):
+        raise TypeError(f"a condition must be a Compare, not {type(compare).__name__}; pass operations as then=")
     if compare.target not in _TARGETS or compare.operator not in _OPERATORS:
         raise ValueError(f"a compare needs one of the targets {_TARGETS} and one of the operators {tuple(_OPERATORS)}")
     message = pb.Compare(keys=selector(compare.key), operator=_OPERATORS[compare.operator])

@@ -118,8 +118,9 @@ class LeaseKeeper(Resource):
             raise
 
     async def _revoke_later(self) -> None:
-        """Keeps trying until the client is closed, so that the next holder of a lock need not wait for the TTL."""
-        while _now() < self._expires_at:
+        """Keeps trying for one TTL, so that the next holder of a lock need not wait for the expiry."""
+        deadline = _now() + self.ttl
+        while _now() < deadline:
             await asyncio.sleep(jitter.uniform(0.5, 1))
             with suppress(StoreError):
                 return await self._revoke()

@@ -32,6 +32,8 @@ class Process:
         # Held to open a connection or to start a thread, and for the whole of a fork.
         self.lock = threading.RLock()
         self.connection_closers: set[Callable[[], None]] = set()
+        # Each is called at the next fork, to warn about something that the child does not inherit.
+        self.fork_warnings: set[Callable[[], None]] = set()
         self.exiting = False
         self._threads: set[threading.Thread] = set()
         self._hooked: bool = parent is not None and parent._hooked
@@ -40,6 +42,12 @@ class Process:
         self._child_obstacle: str = self._obstacle
 
     def check_usable(self) -> None:
+        # gRPC would block all greenlets, and the client's event loop would appear to run in the application's thread.
+        if threading.get_ident.__module__.startswith(("gevent", "eventlet")):
+            raise RuntimeError(
+                "the Store client needs real threads, but gevent or eventlet has patched them "
+                "(gunicorn: use sync, gthread or asyncio workers)"
+            )
         if self._obstacle:
             raise RuntimeError(
                 f"a Store client was used before this process was forked, and {self._obstacle}; make the first call "
@@ -70,6 +78,9 @@ class Process:
 
     def prepare_fork(self) -> None:
         self.lock.acquire()
+        for warn in self.fork_warnings.copy():
+            self.fork_warnings.discard(warn)
+            warn()
         if not self._obstacle:
             self._child_obstacle = "gRPC was still busy at the fork"
             self._disconnect()

@@ -225,6 +225,8 @@ class Resource:
                         raise
                     if error.code not in RETRYABLE and error.code != getattr(self._interruption, "code", None):
                         self.warn("was refused, and keeps trying", error)
+                    elif failures % 40 == 10:  # After a few seconds, and then about once a minute.
+                        self.warn("is still interrupted", error)
                     if not self._interruption:
                         log.info("%s is interrupted, and will resume: %s", self.description, error)
                         # A stream that fails right after its start must still back off.

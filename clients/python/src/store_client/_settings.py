@@ -10,6 +10,7 @@ from contextlib import suppress
 
 FilePath = str | os.PathLike[str]
 Metadata = tuple[tuple[str, str], ...]
+Pems = tuple[bytes | None, bytes | None, bytes | None]
 
 DAY = 86400.0
 _DEFAULT_ENDPOINTS = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"
@@ -22,6 +23,8 @@ _UNITS = {"ms": 0.001, "s": 1.0, "min": 60.0, "m": 60.0, "h": 3600.0, "d": DAY}
 
 
 def check_range(name: str, value: float, low: float, high: float, unit: str = "") -> None:
+    if not isinstance(value, int | float):
+        raise TypeError(f"{name} must be a number{unit and ' of '}{unit}, not {type(value).__name__}")
     if not low <= value <= high:
         raise ValueError(f"{name} is {value}; it must be from {low:.12g} to {high:.12g} {unit}".rstrip())
 
@@ -47,7 +50,7 @@ def parse_endpoints(endpoints: str | Sequence[str]) -> list[str]:
             shown = part.rpartition("@")[2][:100]  # A URL may contain a password.
             raise ValueError(f"endpoint {shown!r} is invalid; expected HOST:PORT, without a user or https://")
         addresses.append(f"{match[1]}:{int(match[2] or 7400)}")
-    check_range("the number of endpoints", len(addresses), 1, _MAX_ENDPOINTS)
+    check_range("the number of endpoints (STORE_ENDPOINTS)", len(addresses), 1, _MAX_ENDPOINTS)
     return list(dict.fromkeys(addresses))
 
 
@@ -69,9 +72,20 @@ def _pem(name: str, path: str, label: str) -> bytes | None:
     if not path:
         return None
     text = _read(name, path)
-    if f"{label}-----" not in text or re.search("BEGIN ENCRYPTED|4,ENCRYPTED", text):
-        raise ValueError(f"the {name} file {path} has no unencrypted {label} in PEM format")
+    if not re.search(f"-----END [A-Z ]*{label}-----", text) or re.search("BEGIN ENCRYPTED|4,ENCRYPTED", text):
+        raise ValueError(f"the {name} file {path} has no complete, unencrypted {label} in PEM format")
     return text.encode()
+
+
+def _pems(ca: str, key: str, cert: str) -> Pems:
+    chain = _pem("cert", cert, "CERTIFICATE")
+    if os.path.isfile(cert) and os.path.isfile(key):
+        try:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(cert, key, "")
+        except OSError as error:
+            if "MISMATCH" in str(error):
+                raise ValueError(f"the key in {key} does not belong to the certificate in {cert}") from None
+    return _pem("CA", ca, "CERTIFICATE"), _pem("key", key, "PRIVATE KEY"), chain
 
 
 def _option(value: FilePath | None, variable: str) -> str:
@@ -119,13 +133,15 @@ class Settings:
         token: str | None,
     ) -> None:
         if endpoints is None:
-            endpoints = _option(None, "STORE_ENDPOINTS") or _DEFAULT_ENDPOINTS
+            endpoints = os.environ.get("STORE_ENDPOINTS", _DEFAULT_ENDPOINTS)
         self.endpoints = parse_endpoints(endpoints)
         self.timeout = parse_duration(_option(None, "STORE_TIMEOUT") or "5") if timeout is None else timeout
         check_range("timeout", self.timeout, 0.001, DAY, "seconds")
         self.namespace = _option(namespace, "STORE_NAMESPACE") or "default"
         if not re.fullmatch("[a-z0-9][a-z0-9-]{0,62}", self.namespace):
             raise ValueError(f"namespace {self.namespace[:100]!r} must be 1 to 63 characters of a-z, 0-9 and '-'")
+        if isinstance(token, os.PathLike):
+            raise TypeError('token must be a string; pass a file as "@FILE"')
         self.token = Token(_option(token, "STORE_TOKEN"))
         self.server_name = _option(server_name, "STORE_SERVER_NAME")
         if not re.fullmatch(r"[\w.:-]{0,253}", self.server_name, re.ASCII):
@@ -138,6 +154,15 @@ class Settings:
         self.tls = bool(ca)
         if ca == "system":
             ca = ssl.get_default_verify_paths().cafile or ""  # Without a file, gRPC uses its own list.
-        self.ca = _pem("CA", ca, "CERTIFICATE")
-        self.cert = _pem("cert", cert, "CERTIFICATE")
-        self.key = _pem("key", key or cert, "PRIVATE KEY")
+        self._paths = [path and os.path.abspath(path) for path in (ca, key or cert, cert)]
+        self._pems = _pems(ca, key or cert, cert)
+        self._read_at = time.monotonic()
+
+    def pems(self) -> Pems:
+        """Reads the CAs, the key and the certificate again, so that they can be rotated."""
+        # A pipe can be read only once, and a file may be in the middle of a replacement.
+        if time.monotonic() - self._read_at > 1 and all(os.path.isfile(path) for path in self._paths if path):
+            self._read_at = time.monotonic()
+            with suppress(ValueError):
+                self._pems = _pems(*self._paths)
+        return self._pems

@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar, cast
 import grpc.aio
 from google.protobuf.empty_pb2 import Empty
 
-from . import _base, _kv
+from . import _base, _config, _kv
 from ._config import ConfigSubscriber
 from ._connection import PING, open_channel
 from ._instances import ServiceSubscriber
@@ -263,6 +263,13 @@ class Client(_base.BaseClient):
         callback = listener(apply, asyncio.get_running_loop())
         subscriber = ConfigSubscriber(self._session(), group, name, callback, instance, labels, cache, cache_secrets)
         return Opening(Config(subscriber))
+
+    async def resolve_config(
+        self, group: str, name: str, *, instance: str = "", labels: Mapping[str, str] | None = None
+    ) -> ConfigVersion:
+        """Reads an entry once, with its placeholders replaced. The result may therefore contain secrets."""
+        request = _config.resolve_request(self._namespace, group, name, instance, labels)
+        return _config.to_version((await self._session().call(_config.GET, request)).entry)
 
     async def channel(self) -> grpc.aio.Channel:
         """Opens a channel to a reachable member, for a generated stub. Pass `metadata()` to each call, and close it."""
