@@ -185,7 +185,7 @@ func (s *ConfigSubscription) offerCached() {
 
 // offer calls apply, and returns the reason for a rejection, or "".
 func (s *ConfigSubscription) offer(config Config) (failure string) {
-	if config.Deleted && s.current.Load() == nil {
+	if config.Deleted && s.current.Load() == nil && !s.existedBeforeStart() {
 		return ""
 	}
 	err := s.callApply(config)
@@ -204,6 +204,12 @@ func (s *ConfigSubscription) offer(config Config) (failure string) {
 		s.stream.client.log.Warn("store: version rejected", "stream", s.stream.what, "version", config.Version, "reason", failure)
 	}
 	return failure
+}
+
+// existedBeforeStart gives a restarted application the same chance to reject a deletion as a running one.
+func (s *ConfigSubscription) existedBeforeStart() bool {
+	saved := &pb.ConfigEntry{}
+	return !isClosed(s.started) && s.cache.read(saved) == nil && !toConfig(saved).Deleted
 }
 
 // callApply runs apply in a goroutine that Close does not wait for, because apply may block, or call Close.

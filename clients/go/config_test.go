@@ -190,3 +190,16 @@ func TestTypedNilErrorRejects(t *testing.T) {
 		f.equal(accepted, false)
 	})
 }
+
+func TestRestartKeepsVersionBeforeRejectedDeletion(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		f.publishDraft(&pb.ConfigDraft{Key: &pb.ConfigKey{Group: "g", Name: "n"}, Content: []byte("{}"), Type: pb.ConfigType_CONFIG_TYPE_JSON})
+		options := store.ConfigOptions{CacheDir: f.TempDir()}
+		apply := func(_ context.Context, config store.Config) error { return config.Decode(&struct{}{}) }
+		must(f.admin.SubscribeConfig(f.ctx, "g", "n", options, apply)).Close()
+		deletions := []*pb.ConfigDeletion{{Key: &pb.ConfigKey{Group: "g", Name: "n"}}}
+		must(pb.NewConfigClient(f.admin.Conn()).Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Deletions: deletions}))
+		current, _ := must(f.admin.SubscribeConfig(f.ctx, "g", "n", options, apply)).Current()
+		f.equal(current.Content(), "{}")
+	})
+}

@@ -37,6 +37,9 @@ func transportCredentials(s *settings) (credentials.TransportCredentials, error)
 	}
 	load := func() (credentials.TransportCredentials, error) { return loadTLS(ca, name, cert, key) }
 	first, err := load()
+	if isPipe(ca) || isPipe(cert) || isPipe(key) {
+		return first, err
+	}
 	return reloadingTLS{first, load}, err
 }
 
@@ -87,6 +90,12 @@ func loadCertificate(certFile, keyFile string) (tls.Certificate, error) {
 	return tls.X509KeyPair(cert, key)
 }
 
+// isPipe reports whether the file can be read only once.
+func isPipe(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.Mode().IsRegular()
+}
+
 // readFile reads a file of limited size, without its byte order mark.
 func readFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
@@ -122,7 +131,7 @@ func newTokenSource(setting string) (*tokenSource, error) {
 			return nil, errorf(ErrInvalidArgument, "STORE_TOKEN: %v", err)
 		}
 		value, source = string(bytes.TrimSpace(content)), "the token file "+file
-		if info, err := os.Stat(file); err != nil || info.Mode().IsRegular() { // A pipe can be read only once.
+		if !isPipe(file) {
 			t.file = file
 		}
 	}

@@ -65,7 +65,7 @@ func TestInvalidSettings(t *testing.T) {
 		for _, option := range []store.Option{
 			store.WithToken("hunter2 hunter2"), store.WithToken("@" + f.file("")), store.WithToken("@" + f.TempDir()),
 			store.WithCA(f.file("hunter2")), store.WithCertificate("", "key"), store.WithCertificate("cert", "-----BEGIN hunter2"),
-			store.WithNamespace("Upper"), store.WithTimeout(0), store.WithEndpoints("host:0"),
+			store.WithNamespace("Upper"), store.WithTimeout(0), store.WithEndpoints("host:0"), store.WithEndpoints(""),
 		} {
 			err := errOf(store.New(option))
 			f.is(err, store.ErrInvalidArgument)
@@ -110,5 +110,14 @@ func TestRotatedCAIsTrusted(t *testing.T) {
 		client := f.client(store.WithCA(file))
 		f.ok(os.WriteFile(file, must(os.ReadFile(os.Getenv("STORE_CA"))), 0o600))
 		must(client.Put(f.ctx, "a", nil))
+	})
+}
+
+func TestCAFromPipeIsReadOnce(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		pipe := filepath.Join(f.TempDir(), "ca")
+		f.run("mkfifo", pipe)
+		go os.WriteFile(pipe, must(os.ReadFile(os.Getenv("STORE_CA"))), 0o600)
+		must(f.client(store.WithCA(pipe)).Put(f.ctx, "a", nil))
 	})
 }

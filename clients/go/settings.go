@@ -21,7 +21,7 @@ const (
 	day              = 24 * time.Hour
 )
 
-// Option is a setting of [New]. An empty string selects the default, whatever the variable says.
+// Option is a setting of [New]. Except for the endpoints, an empty string selects the default, whatever the variable says.
 type Option func(*settings)
 
 // WithServiceCache keeps the last list of each service in a directory, so that [Client.SubscribeService] and
@@ -104,7 +104,11 @@ func loadSettings(options []Option) (s *settings, err error) {
 	if len(s.namespace) > 63 || !namespacePattern.MatchString(s.namespace) {
 		return nil, invalid("STORE_NAMESPACE", s.namespace, "1 to 63 characters of a-z, 0-9 and '-'")
 	}
-	if s.endpoints, err = parseEndpoints(cmp.Or(s.get("STORE_ENDPOINTS"), defaultEndpoints)); err != nil {
+	_, given := s.overrides["STORE_ENDPOINTS"]
+	if _, set := os.LookupEnv("STORE_ENDPOINTS"); !set && !given { // An empty list is a mistake.
+		s.overrides["STORE_ENDPOINTS"] = defaultEndpoints
+	}
+	if s.endpoints, err = parseEndpoints(s.get("STORE_ENDPOINTS")); err != nil {
 		return nil, err
 	}
 	if s.timeout, err = parseTimeout(cmp.Or(s.get("STORE_TIMEOUT"), "5s")); err != nil {
