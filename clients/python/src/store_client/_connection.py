@@ -70,6 +70,15 @@ def open_channel(api: Any, settings: Settings, address: str) -> Any:
     return api.secure_channel(f"dns:///{address}", credentials, options)
 
 
+def _settle(result: asyncio.Future[bytes], outcome: bytes | Exception) -> None:
+    if result.done():
+        return
+    if isinstance(outcome, Exception):
+        result.set_exception(outcome)
+    else:
+        result.set_result(outcome)
+
+
 class Connection:
     """The channels to one member. Thread-safe. Once `retired` is set, the client replaces it with a new one."""
 
@@ -84,7 +93,7 @@ class Connection:
         self._channels = {False: open_channel(grpc, settings, address)}
         self._callables: dict[object, Any] = {}
         # The reader thread runs one call at a time. Its lock is held from the submission of a call to its end.
-        self._reads: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self._reads: queue.SimpleQueue[tuple[asyncio.Future[bytes], tuple[Any, ...]] | None] = queue.SimpleQueue()
         self._reader_busy = threading.Lock()
         self._reader_started = False
         process.grpc_started()
@@ -110,16 +119,19 @@ class Connection:
         return found
 
     def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
+        return method.parse(self._exchange(method, request, timeout, metadata))
+
+    def _exchange(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> bytes:
         try:
-            response = self._unary(method)(request, timeout, metadata)
+            response: bytes = self._unary(method)(request, timeout, metadata)
         except (grpc.RpcError, ValueError) as error:
             raise self.translate(error) from None
         self.responded_at = time.monotonic()
-        return method.parse(response)
+        return response
 
     async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
         if not method.write and not method.long_lived and self._reader_busy.acquire(blocking=False):
-            return await self._call_on_reader(partial(self.call_blocking, method, request, timeout, metadata))
+            return method.parse(await self._call_on_reader(method, request, timeout, metadata))
         done = asyncio.get_running_loop().create_future()
         try:
             call = self._unary(method).future(request, timeout, metadata)
@@ -135,35 +147,33 @@ class Connection:
         self.responded_at = time.monotonic()
         return method.parse(response)
 
-    async def _call_on_reader(self, call: Callable[[], R]) -> R:
+    def _call_on_reader(self, *call: Any) -> asyncio.Future[bytes]:
         """Avoids the thread that gRPC starts for a lone asynchronous call, which adds half to the cost of a read.
 
         A cancelled call still runs to its end, so this is only for calls without an effect that must be prevented.
         """
-        done = asyncio.get_running_loop().create_future()
-        outcome: list[R | Exception] = []
-
-        def read() -> None:
-            try:
-                outcome.append(call())
-            except Exception as error:
-                outcome.append(error)
-            self._reader_busy.release()
-            wake(done)
-
-        self._reads.put(read)
+        result = asyncio.get_running_loop().create_future()
         if not self._reader_started:
             self._reader_started = True
             self.process.start_thread(self._run_reads)
-        self._check_open()  # If it is open, the call is ahead of the None with which a close stops the thread.
-        await done
-        if isinstance(result := outcome[0], Exception):
-            raise result
+        self._reads.put((result, call))
+        if self.retired:  # Otherwise, the call is ahead of the None with which a close stops the thread.
+            result.set_exception(StoreError("UNREACHABLE", self.retired))
         return result
 
     def _run_reads(self) -> None:
         while read := self._reads.get():
-            read()
+            result, call = read
+            outcome: bytes | Exception
+            try:
+                outcome = self._exchange(*call)
+            except Exception as error:
+                outcome = error
+            self._reader_busy.release()
+            try:
+                result.get_loop().call_soon_threadsafe(_settle, result, outcome)
+            except RuntimeError:  # The loop is closed.
+                continue
 
     def stream(self, method: Method[R], requests: "queue.SimpleQueue[bytes | None]", metadata: Metadata) -> "Stream[R]":
         """Opens a stream that sends the requests in the queue, until it finds None."""

@@ -3,7 +3,6 @@
 import asyncio
 import sys
 import time
-from contextlib import suppress
 
 from ._calls import backoff, jitter
 from ._connection import Method
@@ -122,8 +121,11 @@ class LeaseKeeper(Resource):
         deadline = _now() + self.ttl
         while _now() < deadline:
             await asyncio.sleep(jitter.uniform(0.5, 1))
-            with suppress(StoreError):
+            try:
                 return await self._revoke()
+            except StoreError as error:
+                if not self.can_retry(error):
+                    return
 
     async def _revoke(self) -> None:
         try:
