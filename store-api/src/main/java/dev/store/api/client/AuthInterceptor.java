@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ final class AuthInterceptor implements ClientInterceptor {
         if (method.getFullMethodName().equals(AccessGrpc.getLoginMethod().getFullMethodName())) {
             return next.newCall(method, options);
         }
-        TokenCredentials sent = new TokenCredentials();
+        TokenCredentials sent = new TokenCredentials(options.getOption(RetryingCall.TOKEN));
         return new SimpleForwardingClientCall<>(next.newCall(method, options.withCallCredentials(sent))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
@@ -85,14 +86,21 @@ final class AuthInterceptor implements ClientInterceptor {
 
     /** The credentials of one call, which remember the token that was sent. */
     private final class TokenCredentials extends CallCredentials {
-        private volatile @Nullable String token;
+        private final AtomicReference<@Nullable String> token;
+
+        /** Creates credentials that present the token of an earlier attempt, if {@code shared} holds one. */
+        TokenCredentials(@Nullable AtomicReference<@Nullable String> shared) {
+            token = shared == null ? new AtomicReference<@Nullable String>() : shared;
+        }
 
         @Override
         public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
-            tokenSource.fetch(new TokenSource.Callback() {
+            String earlier = token.get();
+            TokenSource source = earlier == null ? tokenSource : TokenSource.fixed(earlier);
+            source.fetch(new TokenSource.Callback() {
                 @Override
                 public void token(String given) {
-                    token = given;
+                    token.set(given);
                     Metadata headers = new Metadata();
                     headers.put(AUTHORIZATION, "Bearer " + given);
                     applier.apply(headers);
@@ -108,7 +116,7 @@ final class AuthInterceptor implements ClientInterceptor {
         }
 
         private boolean canBeReplaced() {
-            String refused = token;
+            String refused = token.getAndSet(null);
             return refused != null && tokenSource.canReplace(refused);
         }
     }

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result type that the caller gets
  */
 abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements OperationSequencer.Waiter, Runnable {
+    /**
+     * The token of a write's attempts. Members do not recognize an operation id under a token with other roles, so a write that may
+     * have been applied keeps its token until a member rejects it.
+     */
+    static final CallOptions.Key<AtomicReference<@Nullable String>> TOKEN = CallOptions.Key.create("store.token");
+
     private static final long SHORTEST_ATTEMPT_NANOS = 500_000_000L;
     /**
      * No attempt is started with less time than this left. It would probably hit the deadline, and so turn a definite
@@ -52,6 +59,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     private int attempts;
     private int unreachable;
     private boolean maybeApplied;
+    private CallOptions options = CallOptions.DEFAULT;
     private @Nullable StoreException lastMemberError;
 
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -154,8 +162,11 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
         }
         Endpoint endpoint = pinned != null ? pinned : next != null ? next : first();
         ManagedChannel channel = endpoint.channel();
-        ClientCall<Q, R> call = channel.newCall(
-                method, CallOptions.DEFAULT.withDeadlineAfter(attemptNanos(remaining), TimeUnit.NANOSECONDS));
+        if (operation != null && !maybeApplied) {
+            options = CallOptions.DEFAULT.withOption(TOKEN, new AtomicReference<@Nullable String>());
+        }
+        ClientCall<Q, R> call =
+                channel.newCall(method, options.withDeadlineAfter(attemptNanos(remaining), TimeUnit.NANOSECONDS));
         attempts++;
         current = call;
         try {

@@ -15,9 +15,7 @@ import dev.store.api.v1.ConfigSubscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +72,10 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     // Only touched by the tasks, one at a time.
     private final Map<ConfigName, ConfigVersion> delivered = new HashMap<>();
-    private final Map<ConfigName, String> failed = new HashMap<>();
+    private final Acknowledgements acknowledgements = new Acknowledgements();
     /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
 
-    /** The entries that were acknowledged on the current stream. */
-    private final Set<ConfigName> acknowledged = new HashSet<>();
     /** Whether a member has ever sent a complete snapshot. */
     private boolean resumes;
     /** Whether the current stream has sent its snapshot. A member may refuse an earlier acknowledgement. */
@@ -231,7 +227,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (before != null) {
             before.cancel();
         }
-        acknowledged.clear();
+        acknowledgements.streamStarted();
         streamInStep = false;
         Calls.Stream<ConfigSubscribeRequest> opened = calls.subscribe(
                 ConfigGrpc.getSubscribeMethod(),
@@ -410,8 +406,8 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
         // A new member does not know yet which versions this instance runs.
         delivered.forEach((name, version) -> {
-            if (!acknowledged.contains(name)) {
-                acknowledge(version, failed.getOrDefault(name, ""));
+            if (!acknowledgements.isReported(name)) {
+                acknowledge(version, acknowledgements.lastFailure(name));
             }
         });
         begun.complete(null);
@@ -440,11 +436,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private void keep(ConfigVersion version, String failure) {
-        if (failure.isEmpty()) {
-            failed.remove(version.name());
-        } else {
-            failed.put(version.name(), failure);
-        }
+        acknowledgements.record(version, failure);
         if (files != null && failure.isEmpty() && files.keep(version) && begun.isDone()) {
             enqueue(this::writeFiles);
         }
@@ -456,13 +448,9 @@ public final class ConfigSubscriber implements AutoCloseable {
             open = stream;
         }
         if (open != null && version.number() > 0) {
-            acknowledged.add(version.name());
-            open.send(ConfigSubscribeRequest.newBuilder()
-                    .setAck(ConfigAck.newBuilder()
-                            .setKey(version.name().toKey())
-                            .setVersion(version.number())
-                            .setFailure(failure))
-                    .build());
+            for (ConfigAck ack : acknowledgements.report(version, failure)) {
+                open.send(ConfigSubscribeRequest.newBuilder().setAck(ack).build());
+            }
         }
     }
 
@@ -492,7 +480,10 @@ public final class ConfigSubscriber implements AutoCloseable {
             if (follows(version.name()) && !delivered.containsKey(version.name())) {
                 // Not recorded as known, so that the cluster still sends its current state.
                 unconfirmed.put(version.name(), version);
-                String unused = notifyChange(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
+                String failure = notifyChange(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
+                if (!staged) {
+                    acknowledgements.record(version, failure);
+                }
             }
         }
         begun.complete(null);

@@ -3,6 +3,7 @@ package dev.store.api.locks;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ObserveLockRequest;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Observes the holder of a lock, with failover between members, until it is closed or gets a permanent error. */
 final class LockObserver implements Observation {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
+
+    /** How long an observation that has worked retries after UNAUTHENTICATED, as a watch does. A token rotation may be late. */
+    private static final long NEW_TOKEN_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Calls calls;
     private final String name;
@@ -35,6 +39,14 @@ final class LockObserver implements Observation {
     /** The streams that have ended since the last message, for the backoff. */
     @GuardedBy("this")
     private int failures;
+
+    /** When the first of these streams ended. */
+    @GuardedBy("this")
+    private long firstFailureNanos;
+
+    /** Whether any message has arrived. */
+    @GuardedBy("this")
+    private boolean served;
 
     /** The holder in the newest message. */
     @GuardedBy("this")
@@ -91,6 +103,7 @@ final class LockObserver implements Observation {
     private void arrived(Optional<Holder> holder) {
         synchronized (this) {
             failures = 0;
+            served = true;
             latest = holder;
             dirty = true;
             if (delivering) {
@@ -130,6 +143,12 @@ final class LockObserver implements Observation {
         }
     }
 
+    private synchronized boolean isPermanent(ErrorCode code) {
+        return code == ErrorCode.UNAUTHENTICATED
+                ? !served || System.nanoTime() - firstFailureNanos > NEW_TOKEN_NANOS
+                : !code.retryable();
+    }
+
     private final class Listener implements Calls.StreamListener<ObserveLockResponse> {
         @Override
         public void onMessage(ObserveLockResponse message) {
@@ -140,14 +159,19 @@ final class LockObserver implements Observation {
         @Override
         public void onEnd(@Nullable StoreException error) {
             Duration pause;
+            boolean permanent;
             synchronized (LockObserver.this) {
                 streamToken = null;
+                if (failures == 0) {
+                    firstFailureNanos = System.nanoTime();
+                }
+                permanent = error != null && isPermanent(error.code());
                 pause = BACKOFF.pause(++failures);
             }
             if (ended.isDone()) {
                 return;
             }
-            if (calls.closed() || (error != null && !error.code().retryable())) {
+            if (calls.closed() || permanent) {
                 ended.completeExceptionally(
                         error != null ? error : new IllegalStateException("client: closed (expected: open)"));
                 return;
