@@ -35,6 +35,7 @@ public final class FaultProxy implements AutoCloseable {
     private final Supplier<InetSocketAddress> target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<ProxiedConnection, Long> requestBytes = new ConcurrentHashMap<>();
     private final AtomicLong delayedChunks = new AtomicLong();
     private final AtomicLong resets = new AtomicLong();
     private final AtomicLong discardedBytes = new AtomicLong();
@@ -42,6 +43,8 @@ public final class FaultProxy implements AutoCloseable {
     private volatile long jitterNanos;
     private volatile long bytesPerSecond;
     private volatile boolean blackholed;
+    private volatile long requestLimit;
+    private volatile boolean refusing;
 
     private FaultProxy(ServerSocket server, Supplier<InetSocketAddress> target) {
         this.server = server;
@@ -92,6 +95,18 @@ public final class FaultProxy implements AutoCloseable {
         blackholed = true;
     }
 
+    /** Discards the target's data on each connection that sends it this many more bytes. Requests still reach the target. */
+    public void dropResponsesAfter(long bytes) {
+        requestBytes.clear();
+        requestLimit = bytes;
+    }
+
+    /** Resets all connections, and each new one before it reaches the target. */
+    public void refuse() {
+        refusing = true;
+        reset();
+    }
+
     /** The open connections that sent data to the target within this time, ordered by total bytes, highest first. */
     public List<ProxiedConnection> activeConnections(Duration within) {
         connections.removeIf(ProxiedConnection::isClosed);
@@ -111,15 +126,17 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Removes all faults. If the proxy was blackholed, its connections have lost data and are reset. */
+    /** Removes all faults. If the proxy was discarding data, its connections are reset. */
     public void heal() {
         delayNanos = 0;
         jitterNanos = 0;
         bytesPerSecond = 0;
-        if (blackholed) {
+        if (blackholed || requestLimit > 0) {
             blackholed = false;
+            requestLimit = 0;
             sockets.forEach(FaultProxy::abort);
         }
+        refusing = false;
     }
 
     /** The number of chunks that were delayed. */
@@ -161,6 +178,10 @@ public final class FaultProxy implements AutoCloseable {
     private void connect(Socket near) {
         Socket far = new Socket();
         sockets.add(near);
+        if (refusing) {
+            abortAll(near, far);
+            return;
+        }
         try {
             far.connect(target.get(), CONNECT_MS);
             near.setTcpNoDelay(true);
@@ -186,10 +207,14 @@ public final class FaultProxy implements AutoCloseable {
 
     private void read(Socket from, Socket to, BlockingQueue<Chunk> queue, ProxiedConnection connection) {
         byte[] buffer = new byte[CHUNK];
+        boolean responses = to.getLocalPort() == port();
         try {
             InputStream in = from.getInputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                if (blackholed || connection.isBlackholed()) {
+                long limit = requestLimit;
+                boolean overLimit =
+                        limit > 0 && requestBytes.merge(connection, responses ? 0L : count, Long::sum) >= limit;
+                if (blackholed || connection.isBlackholed() || (responses && overLimit)) {
                     discardedBytes.addAndGet(count);
                     continue;
                 }

@@ -48,6 +48,11 @@ public final class StableEndpoints implements AutoCloseable {
         links.get(random.nextInt(links.size())).reset();
     }
 
+    /** The proxy of each node. */
+    public List<FaultProxy> proxies() {
+        return links;
+    }
+
     /** The endpoint of each node, as host:port. */
     public List<String> endpoints() {
         return links.stream().map(FaultProxy::endpoint).toList();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that each code block of the manual is either run by a test or says why it is not. {@link PagesIT} runs the
- * blocks.
+ * blocks. The tests of the Python and Go clients check the blocks of their guides.
  */
 class SnippetsDocTest {
     private final List<Snippet> snippets =
@@ -32,7 +32,7 @@ class SnippetsDocTest {
                         .as(
                                 "%s (expected: a language that the tests run, or <!-- not run: WHY --> above the block)",
                                 snippet)
-                        .isIn("", "yaml", "java", "xml", "markdown"));
+                        .isIn("", "yaml", "java", "xml", "markdown", "python", "go"));
     }
 
     @Test

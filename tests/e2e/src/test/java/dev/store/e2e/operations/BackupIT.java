@@ -112,7 +112,7 @@ class BackupIT {
     }
 
     /** Starts a joining node, adds it as a learner and promotes it to a voter. */
-    static void grow(Cluster cluster, Node viaNode, Node node) {
+    private static void grow(Cluster cluster, Node viaNode, Node node) {
         node.start();
         Await.until(Await.TIMEOUT, node + " to become a learner", () -> {
             if (!isMember(viaNode, node.name())) {
