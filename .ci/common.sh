@@ -34,6 +34,7 @@ select_stages() {
 is_installed() {
   case $1 in
     javac) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1) =~ javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)) ;;
+    go) [[ $(go version) =~ go1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ;;
     postgresql) compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
     python3-*) dpkg -s "$1" ;;
     *) command -v "$1" ;;
@@ -53,6 +54,7 @@ debian_packages_of() {
     mvn) echo maven ;;
     nginx) echo nginx-light ;;
     patroni) echo patroni python3-etcd ;;
+    pgrep) echo procps ;;
     promtool) echo prometheus ;;
     setpriv) echo util-linux ;;
     ip | tc) echo iproute2 ;;
@@ -60,12 +62,30 @@ debian_packages_of() {
   esac
 }
 
+# Puts the conda-forge package $1, given as NAME=VERSION, on the PATH.
+use() {
+  local directory=${STORE_PEERS:-$HOME/.cache/store-peers}/lint/${1/=/-}
+  if [ ! -f "$directory/installed" ]; then
+    need micromamba
+    rm -rf "$directory"
+    micromamba create -q -y -p "$directory" -c conda-forge "$1"
+    touch "$directory/installed"
+  fi
+  PATH=$directory/bin:$PATH
+}
+
 # Installs those of the programs $1... that are missing.
 need() {
   local program packages missing=()
   for program in "$@"; do
     if is_installed "$program"; then continue; fi
-    if contains "$program" micromamba go; then fail "$program was not found; install a current release, and put it on the PATH"; fi
+    if [ "$program" = go ]; then
+      use go-nocgo=1.26.3
+      # The race detector needs cgo, which this package turns off by default.
+      export CGO_ENABLED=1 CC=gcc
+      continue
+    fi
+    if [ "$program" = micromamba ]; then fail "$program was not found; install a current release, and put it on the PATH"; fi
     read -ra packages <<<"$(debian_packages_of "$program")"
     contains "${packages[0]}" "${missing[@]}" || missing+=("${packages[@]}")
   done
@@ -81,9 +101,10 @@ programs_of() {
   for name in "$@"; do
     [ "$name" = report ] || echo javac mvn
     case $name in
-      lint) echo git micromamba npm ;;
+      lint) echo gcc git micromamba npm ;;
       console) echo chromium-headless-shell npm nginx openssl python3-venv ;;
       integration) echo tc setpriv ;;
+      clients | e2e) echo gcc git go micromamba pgrep ;;&
       faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
       compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
       compat) echo micromamba patroni postgresql python3-consul python3-etcd3 ;;

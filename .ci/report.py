@@ -17,6 +17,7 @@ SAMPLE_PROJECTS = "tests/repository/src/test/projects"
 # This class is a tool that JUnit starts. It writes the files that ReleasedIT reads.
 RECORDER = "ReleaseRecorder"
 CLIENTS = Path("tests/compat/clients")
+CLIENT_TEST = re.compile(r"(?m)^(?:func|def|async def) ((?:Test(?!Main\b)|Fuzz|test_)\w*)\(")
 TEST_FILE_NAME = re.compile(r"test_.*\.py|.*_test\.(py|go)|.*\.(spec|test)\.[cm]?[jt]s")
 
 
@@ -67,8 +68,18 @@ def check_other_languages(files: list[Path], reports: Reports) -> Iterator[str]:
         if file.match(".ci/test_*.py") or file.is_relative_to(CLIENTS):
             continue
         has_browser_test = file.is_relative_to("console/test") and re.search(rb"(?m)^\s*test\(", file.read_bytes())
-        if (has_browser_test or TEST_FILE_NAME.fullmatch(file.name)) and file not in specs:
+        if file.parts[0] == "clients" and TEST_FILE_NAME.fullmatch(file.name):
+            yield from check_client(file, reports)
+        elif (has_browser_test or TEST_FILE_NAME.fullmatch(file.name)) and file not in specs:
             yield f"{file} did not run (expected: console/test/*.spec.js, or a new stage that writes a report)"
+
+
+def check_client(file: Path, reports: Reports) -> Iterator[str]:
+    """Go reports a test under its package, and pytest under its module."""
+    passed = {name for owner, name in reports.passed if file.suffix == ".go" or owner.endswith(f".{file.stem}")}
+    for name in CLIENT_TEST.findall(file.read_text(encoding="utf-8")):
+        if name not in passed:
+            yield f"{file}: {name} did not run (expected: a test that the client's script check runs)"
 
 
 def check_scripts(files: list[Path], release_stages: list[str]) -> Iterator[str]:

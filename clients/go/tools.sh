@@ -10,14 +10,3 @@ use_go_tool() {
   [ -x "$directory/${name%@*}" ] || GOBIN=$directory CGO_ENABLED=0 go install "$1"
   PATH=$directory:$PATH
 }
-
-# Puts the conda-forge package $1, given as NAME=VERSION, on the PATH. The installation is shared with .ci/lint.
-use_conda_tool() {
-  local directory=$peers/lint/${1/=/-}
-  if [ ! -f "$directory/installed" ]; then
-    rm -rf "$directory"
-    micromamba create -q -y -p "$directory" -c conda-forge "$1"
-    touch "$directory/installed"
-  fi
-  PATH=$directory/bin:$PATH
-}
