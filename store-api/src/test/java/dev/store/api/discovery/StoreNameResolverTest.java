@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 class StoreNameResolverTest {
     private final BlockingQueue<List<String>> received = new LinkedBlockingQueue<>();
     private volatile Map<String, String> names = Map.of();
+    private List<String> last = List.of();
     private Server member;
     private StoreClient client;
 
@@ -143,9 +144,14 @@ class StoreNameResolverTest {
                 .toList();
     }
 
+    /** The next different result. The service and its policy can arrive together, and then each publishes one. */
     private List<String> next() throws InterruptedException {
-        List<String> next = received.poll(20, TimeUnit.SECONDS);
-        return next == null ? List.of("no result") : next;
+        List<String> next = last;
+        while (last.equals(next)) {
+            next = received.poll(20, TimeUnit.SECONDS);
+        }
+        last = next == null ? List.of("no result") : next;
+        return last;
     }
 
     @Test
