@@ -1,5 +1,6 @@
 package dev.store.e2e.clients;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -71,7 +72,7 @@ final class Driver {
     private void readOutput() {
         process.inputReader(StandardCharsets.UTF_8).lines().forEach(line -> {
             String[] parts = line.strip().split(" ", 2);
-            requests.get(parts[0]).receive(parts[1]);
+            requireNonNull(requests.get(parts[0])).receive(parts[1]);
         });
     }
 

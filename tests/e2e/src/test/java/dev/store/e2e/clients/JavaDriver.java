@@ -1,5 +1,6 @@
 package dev.store.e2e.clients;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.Bytes;
@@ -125,7 +126,7 @@ final class JavaDriver {
             case "lock" -> lock(id, LockSpec.exclusive(words[0]).ttl(millis(words[1])));
             case "campaign" ->
                 lock(id, LockSpec.exclusive(words[0]).value(Bytes.of(words[1])).ttl(millis(words[2])));
-            case "pick" -> pick(balancers.get(words[0]), Integer.parseInt(words[1]));
+            case "pick" -> pick(requireNonNull(balancers.get(words[0])), Integer.parseInt(words[1]));
             default -> {
                 run(id, command, words);
                 yield "";
@@ -141,10 +142,10 @@ final class JavaDriver {
             }
             case "mirror" -> watch(id, store.watch().prefix(words[0]).snapshot().resnapshotWhenCompacted());
             case "stall" -> stalls.put(words[0], new CompletableFuture<>());
-            case "resume" -> stalls.remove(words[0]).complete(null);
+            case "resume" -> requireNonNull(stalls.remove(words[0])).complete(null);
             case "register" -> register(id, words);
             case "drain" -> {
-                RegisteredInstance instance = (RegisteredInstance) resources.remove(words[0]);
+                RegisteredInstance instance = (RegisteredInstance) requireNonNull(resources.remove(words[0]));
                 instance.drain().join();
                 Await.sleep(millis(words[1]));
                 instance.close();
@@ -152,7 +153,7 @@ final class JavaDriver {
             case "instances" -> instances(id, words[0]);
             case "config" -> config(id, words);
             case "observe" -> observe(id, words[0]);
-            case "close" -> resources.remove(words[0]).close();
+            case "close" -> requireNonNull(resources.remove(words[0])).close();
             default -> throw new IllegalArgumentException("unknown command " + command);
         }
     }
