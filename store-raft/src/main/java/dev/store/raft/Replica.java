@@ -222,6 +222,11 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<SnapshotFile> writeSnapshot(Path file);
 
+    /** The state and the log, for continuous backup. */
+    default BackupSource backupSource() {
+        throw new UnsupportedOperationException("this replica has no log");
+    }
+
     /** Whether this member's disk is so full that, as the leader, it rejects writes that add data. */
     boolean isDiskFull();
 

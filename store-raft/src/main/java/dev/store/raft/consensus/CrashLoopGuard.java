@@ -61,7 +61,7 @@ public final class CrashLoopGuard implements EntryGuard {
     }
 
     /** The name of an entry, as used in log messages and in {@code raft.step-over}. */
-    static String name(LogPosition position, LogBatch entry) {
+    public static String name(LogPosition position, LogBatch entry) {
         return position.index() + "@" + entry.getWallTimeMs();
     }
 

@@ -5,6 +5,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.raft.BackupSource;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaHealth;
@@ -290,6 +291,11 @@ public final class RatisReplica implements Replica {
                 .call(timeout, member -> member.propose(ReplicaCore.noOp()))
                 .thenCompose(result -> core.applied().awaitIndex(1, timeout))
                 .thenCompose(applied -> core.housekeeping().writeSnapshot(file));
+    }
+
+    @Override
+    public BackupSource backupSource() {
+        return new RatisBackupSource(core);
     }
 
     @Override

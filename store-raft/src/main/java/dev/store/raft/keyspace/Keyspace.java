@@ -36,6 +36,9 @@ public interface Keyspace extends AutoCloseable {
     /** The position of the last applied entry. */
     LogPosition applied();
 
+    /** The position of the last applied entry, together with values that belong to that same entry. */
+    AppliedState appliedState();
+
     /** The current revision. */
     long revision();
 
@@ -91,8 +94,8 @@ public interface Keyspace extends AutoCloseable {
     CompletableFuture<Void> awaitPhysicalCompaction(long revision);
 
     /**
-     * Writes a consistent copy of the state into a new directory. Call it on the apply thread, or while that thread is
-     * paused. It is cheap, because immutable files are hard-linked.
+     * Writes a consistent copy of the state into a new directory. On any thread but the apply thread, the copy may
+     * include entries that are applied meanwhile. It is cheap, because immutable files are hard-linked.
      *
      * @param directory must not exist; its parent must exist, on the same file system
      */
@@ -116,6 +119,9 @@ public interface Keyspace extends AutoCloseable {
      * @param keyRecord the record at that revision, or null if the key did not exist
      */
     record Newest(long revision, @Nullable KeyRecord keyRecord) {}
+
+    /** The revision, the latest timestamp and the rolling hash after one entry. */
+    record AppliedState(LogPosition position, long revision, long wallTimeMs, long hash) {}
 
     /** The rolling hash of everything applied up to an index. */
     record IndexHash(long index, long hash) {}

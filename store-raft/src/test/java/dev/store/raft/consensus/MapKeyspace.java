@@ -94,6 +94,11 @@ final class MapKeyspace implements Keyspace {
     }
 
     @Override
+    public AppliedState appliedState() {
+        return new AppliedState(applied(), revision(), wallTimeMs(), stats().stateHash());
+    }
+
+    @Override
     public AccessTable access() {
         return AccessTable.empty();
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DamagedFiles {
     private static final String REASON = "REASON";
-    private static final List<String> MOVED = List.of("raft", "db", "snapshots", "COMMITTED", "RESTORED", "applying");
+    private static final List<String> MOVED =
+            List.of("raft", "db", "snapshots", "COMMITTED", "RESTORED", "RESTORED-AT", "applying");
 
     private final Path data;
     private final Path partial;

@@ -39,6 +39,9 @@ public final class DataDirectory implements AutoCloseable {
     static final String LOCK = "LOCK";
     public static final String DIVERGED = "DIVERGED";
 
+    /** The working directory of a restore in progress. */
+    public static final String RESTORING = "unfinished-restore";
+
     /** What to do with a directory that cannot be used. It may hold the last copy of the data. */
     public static final String REPLACEMENT_ADVICE =
             "Keep the data directory; `store snapshot save FILE --from-data DIR`"
@@ -151,6 +154,11 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void check(ReplicaOptions options, Clock clock) throws IOException {
         Path directory = options.dataDirectory();
+        if (Files.exists(directory.resolve(RESTORING))) {
+            throw new ReplicaException(
+                    "data directory " + directory
+                            + ": a restore is running or was interrupted; wait for it, or empty the directory and restore again");
+        }
         Path file = directory.resolve(IDENTITY);
         if (!Files.exists(file)) {
             if (Files.exists(raftDirectory(directory)) || Files.exists(directory.resolve("db"))) {

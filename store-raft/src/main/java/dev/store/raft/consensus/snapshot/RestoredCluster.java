@@ -28,6 +28,12 @@ public final class RestoredCluster {
     /** The marker file in the data directory of a restored member. It is never deleted. */
     static final String MARK = "RESTORED";
 
+    /**
+     * The marker of a restore that may have kept the cluster's id. It holds the log index that tells this incarnation from the
+     * earlier ones. Versions that know only {@link #MARK} ignore it.
+     */
+    private static final String INDEX_MARK = "RESTORED-AT";
+
     /** The jump to use if the clock is wrong: more revisions than can be issued between a backup and its restore. */
     private static final long LEAP = 1_000_000_000;
 
@@ -42,11 +48,18 @@ public final class RestoredCluster {
     /**
      * @param clusterOfState supplies the id of the restored cluster that this member's state belongs to
      */
-    public RestoredCluster(ReplicaOptions options, Clock clock, Supplier<String> clusterOfState) {
-        this.clusterId = options.groupId().toString();
+    public RestoredCluster(ReplicaOptions options, Clock clock, Supplier<String> clusterOfState) throws IOException {
+        Path indexMark = options.dataDirectory().resolve(INDEX_MARK);
+        boolean hasIndex = Files.exists(indexMark);
+        this.clusterId = options.groupId()
+                + (hasIndex ? "@" + Files.readString(indexMark).strip() : "");
         this.clock = clock;
         this.clusterOfState = clusterOfState;
-        this.begun = !Files.exists(options.dataDirectory().resolve(MARK));
+        this.begun = !hasIndex && !Files.exists(options.dataDirectory().resolve(MARK));
+    }
+
+    static void mark(Path dataDirectory, long index) throws IOException {
+        Directories.writeAtomically(dataDirectory.resolve(INDEX_MARK), (index + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes the marker file into the data directory of a founding member. */

@@ -1,7 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.keyspace.AppliedListener;
-import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.keyspace.rows.MetaState;
@@ -39,7 +38,7 @@ public record RocksFormat(Path libraryDirectory) implements StateFormat {
     }
 
     @Override
-    public Keyspace open(Path directory) {
+    public StoredKeyspace open(Path directory) {
         NativeLibrary.loadOnce(libraryDirectory);
         // A background error also fails the next write or checkpoint. Deleting compacted history is left to a member.
         RocksStore store = RocksStore.open(directory, StorageOptions.DEFAULT, error -> {});

@@ -25,7 +25,7 @@ import java.util.UUID;
  * {@link RestoredCluster}.
  */
 public final class SnapshotRestore {
-    private static final int FIRST_TERM = 1;
+    static final int FIRST_TERM = 1;
 
     private SnapshotRestore() {}
 
@@ -51,12 +51,7 @@ public final class SnapshotRestore {
 
         Path directory = dataDirectory.toAbsolutePath().normalize();
         try {
-            List<Path> found = PrivateDirectory.contents(directory);
-            if (!found.isEmpty()) {
-                throw new ReplicaException("data directory " + directory + ": not empty, it contains "
-                        + found.get(0).getFileName() + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "")
-                        + " (expected: an empty or new directory)");
-            }
+            requireEmpty(directory);
             PrivateDirectory.prepare(directory);
             try {
                 return extract(file, member, groupId, directory, clock);
@@ -69,6 +64,22 @@ public final class SnapshotRestore {
         } catch (IOException | StorageException e) {
             throw new ReplicaException("snapshot " + file + ": cannot be restored to " + directory + ": " + e, e);
         }
+    }
+
+    static void requireEmpty(Path directory) throws IOException {
+        List<Path> found = PrivateDirectory.contents(directory);
+        if (!found.isEmpty()) {
+            throw new ReplicaException("data directory " + directory + ": not empty, it contains "
+                    + found.get(0).getFileName() + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "")
+                    + " (expected: an empty or new directory)");
+        }
+    }
+
+    static void complete(Path snapshot, long revision) throws IOException {
+        Directories.sync(snapshot);
+        Directories.writeAtomically(
+                snapshot.resolve(SnapshotFiles.COMPLETE), (revision + "\n").getBytes(StandardCharsets.US_ASCII));
+        Directories.syncOne(snapshot.resolve(".."));
     }
 
     /** The directory itself stays, because it may be a mount point. */
@@ -87,10 +98,7 @@ public final class SnapshotRestore {
         SnapshotManifest manifest = BackupFile.unpack(
                 file, read -> target(read, groupId, directory), new RocksFormat(directory.resolve("native")));
         Path snapshot = target(manifest, groupId, directory);
-        Directories.sync(snapshot);
-        Directories.writeAtomically(
-                snapshot.resolve(SnapshotFiles.COMPLETE),
-                (manifest.revision() + "\n").getBytes(StandardCharsets.US_ASCII));
+        complete(snapshot, manifest.revision());
         RestoredCluster.mark(directory);
         DataDirectory.write(
                 directory, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
@@ -103,6 +111,10 @@ public final class SnapshotRestore {
                     + " belongs to the cluster that the snapshot was taken from (expected: a new id, so that"
                     + " members of the two clusters never mix)");
         }
-        return directory.resolve("snapshots").resolve(FIRST_TERM + "_" + manifest.index());
+        return snapshotDirectory(directory, manifest.index());
+    }
+
+    static Path snapshotDirectory(Path directory, long index) {
+        return directory.resolve("snapshots").resolve(FIRST_TERM + "_" + index);
     }
 }

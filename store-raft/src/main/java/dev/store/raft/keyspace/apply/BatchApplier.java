@@ -67,6 +67,7 @@ final class BatchApplier {
     private final long leaseTimeMs;
     private long revision;
     private long compactRevision;
+    private long lastRevision = Long.MAX_VALUE;
 
     /**
      * The metadata of the entry.
@@ -111,14 +112,22 @@ final class BatchApplier {
                 leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.featureLevel);
     }
 
-    List<CommandResult> apply(List<Command> commands) {
+    List<CommandResult> apply(List<Command> commands, long upToRevision) {
+        lastRevision = upToRevision;
         List<CommandResult> results = new ArrayList<>(commands.size());
         for (Command command : commands) {
-            results.add(apply(command));
+            if (!isCutOff()) {
+                results.add(apply(command));
+            }
         }
         // Sessions expire by the lease clock, so that a jump of the wall clock cannot expire them.
         sessions.endBatch(leaseTimeMs, batch);
         return results;
+    }
+
+    /** Whether a restore has reached its revision. One command can take many revisions. */
+    boolean isCutOff() {
+        return revision >= lastRevision;
     }
 
     List<RevisionEvents> revisions() {

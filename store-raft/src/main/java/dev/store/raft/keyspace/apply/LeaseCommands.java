@@ -120,7 +120,7 @@ final class LeaseCommands {
     /** Revokes a lease that another command has made obsolete, if it exists. */
     void revokeIfPresent(long id, String namespace, String principal) {
         LeaseState lease = leases.get(id);
-        if (lease != null && lease.namespace().equals(namespace)) {
+        if (lease != null && lease.namespace().equals(namespace) && !batch.isCutOff()) {
             revoke(lease, batch.unboundedMutation(Scope.records(lease.namespace()), principal));
         }
     }
@@ -202,7 +202,7 @@ final class LeaseCommands {
         }
         for (LeaseDeadline seen : expire.getLeasesList()) {
             LeaseState lease = leases.get(seen.getLeaseId());
-            if (lease != null && isDue(lease, seen)) {
+            if (lease != null && isDue(lease, seen) && !batch.isCutOff()) {
                 try {
                     revoke(lease, principal);
                 } catch (StoreException e) {

@@ -139,6 +139,11 @@ public final class StoredKeyspace implements Keyspace {
 
     @Override
     public List<CommandResult> apply(LogPosition position, LogBatch batch) {
+        return applyUpTo(position, batch, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #apply}, but skips the rest of the entry once a revision is reached. Only a restore may do that. */
+    public List<CommandResult> applyUpTo(LogPosition position, LogBatch batch, long lastRevision) {
         if (position.index() <= published.applied().index()) {
             return List.of();
         }
@@ -165,7 +170,7 @@ public final class StoredKeyspace implements Keyspace {
         BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level, FeatureLevel.heapFactor(batch));
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
-        List<CommandResult> results = applier.apply(commands);
+        List<CommandResult> results = applier.apply(commands, lastRevision);
         // The hash covers exactly the rows that are written, so any difference between two replicas shows in it.
         long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), writeBatch.checksum());
         sessions.writeErrorMessages(writeBatch);
@@ -234,6 +239,12 @@ public final class StoredKeyspace implements Keyspace {
     @Override
     public LogPosition applied() {
         return published.applied();
+    }
+
+    @Override
+    public AppliedState appliedState() {
+        MetaState state = published;
+        return new AppliedState(state.applied(), state.revision(), state.wallTimeMs(), state.hash());
     }
 
     @Override

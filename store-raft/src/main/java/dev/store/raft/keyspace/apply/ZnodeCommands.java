@@ -117,7 +117,9 @@ final class ZnodeCommands {
         }
         ZnodeEvaluator.Client client = new ZnodeEvaluator.Client(sessionId, writes.getIdentitiesList(), permissions);
         long loadedBytes = 0;
-        for (int i = 0; i < writes.getTxnsCount() && loadedBytes <= Limits.ZNODE_MULTI_BYTES; i++) {
+        for (int i = 0;
+                i < writes.getTxnsCount() && loadedBytes <= Limits.ZNODE_MULTI_BYTES && !batch.isCutOff();
+                i++) {
             StagedTree tree = new StagedTree(records, scope, batch.revision() + 1);
             ZnodeTxnResult.Builder txn =
                     new ZnodeEvaluator(tree, client, batch.wallTimeMs()).evaluate(writes.getTxns(i));
