@@ -81,6 +81,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <jwt.version>10.11.1</jwt.version>
     <tink.version>1.24.0</tink.version>
+    <s3-client.version>0.1.24</s3-client.version>
     <oidc.version>11.39</oidc.version>
     <prometheus.version>1.5.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -353,6 +354,11 @@
         <groupId>com.google.crypto.tink</groupId>
         <artifactId>tink</artifactId>
         <version>${tink.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>aws-lightweight-client-java</artifactId>
+        <version>${s3-client.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

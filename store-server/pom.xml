@@ -109,6 +109,11 @@
       <groupId>com.google.crypto.tink</groupId>
       <artifactId>tink</artifactId>
     </dependency>
+    <!-- Signs and retries the requests of a backup to S3. -->
+    <dependency>
+      <groupId>com.github.davidmoten</groupId>
+      <artifactId>aws-lightweight-client-java</artifactId>
+    </dependency>
     <!-- The client side of OpenID Connect, for sign-in. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

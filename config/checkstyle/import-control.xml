@@ -89,6 +89,7 @@
       <disallow pkg="dev.store.server"/>
       <subpackage name="access"><allow pkg="dev.store.server.service.access"/></subpackage>
       <subpackage name="audit"><allow pkg="dev.store.server.service.audit"/></subpackage>
+      <subpackage name="backup"><allow pkg="dev.store.server.service.backup"/></subpackage>
       <subpackage name="configuration"><allow pkg="dev.store.server.service.configuration"/></subpackage>
       <subpackage name="discovery"><allow pkg="dev.store.server.service.discovery"/></subpackage>
       <subpackage name="kv"><allow pkg="dev.store.server.service.kv"/></subpackage>

@@ -502,6 +502,41 @@ tests:
             exp_annotations:
               summary: "1 subscribers cannot apply a configuration entry"
               description: "They keep their previous version. `store config receipts` shows the reason."
+  - name: StoreBackupTooOld
+    interval: 1m
+    input_series:
+      - series: 'store_backup_last_success_timestamp_seconds{job="store",instance="n1"}'
+        values: '0+60x30 1800x30'
+      - series: 'store_backup_last_success_timestamp_seconds{job="store",instance="n2"}'
+        values: '0x60'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: StoreBackupTooOld
+        exp_alerts: []
+      - eval_time: 50m
+        alertname: StoreBackupTooOld
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: critical
+            exp_annotations:
+              summary: "the continuous backup lacks the recent writes"
+              description: "The loss of the cluster would lose them. `store status` shows why the leader cannot save them."
+  - name: StoreBackupFailing
+    interval: 1m
+    input_series:
+      - series: 'store_backup_failing{job="store",instance="n1"}'
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: StoreBackupFailing
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "the leader cannot save or delete backups"
+              description: "`store status` shows the reason."
   - name: StoreHasProblems
     interval: 1m
     input_series:

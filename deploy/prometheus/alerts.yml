@@ -168,6 +168,22 @@ groups:
         annotations:
           summary: "{{ $value }} subscribers cannot apply a configuration entry"
           description: "They keep their previous version. `store config receipts` shows the reason."
+      - alert: StoreBackupTooOld
+        expr: time() - max by (namespace, job) (store_backup_last_success_timestamp_seconds) > 300
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the continuous backup lacks the recent writes"
+          description: "The loss of the cluster would lose them. `store status` shows why the leader cannot save them."
+      - alert: StoreBackupFailing
+        expr: max by (namespace, job) (store_backup_failing) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the leader cannot save or delete backups"
+          description: "`store status` shows the reason."
       - alert: StoreHasProblems
         expr: store_problems > 0
         for: 30m

@@ -20,7 +20,8 @@ import java.util.Properties;
  * has neither RocksDB nor the state machine. Internal: the command parses the user's arguments and prints the result.
  *
  * <p>The arguments are {@code verify}, {@code save} or {@code save-partial}, the source, and a scratch directory. The process leaves the
- * properties file {@code result} there, and a saved backup as {@code snapshot}.
+ * properties file {@code result} there, and a saved backup as {@code snapshot}. With {@code backup}, the source is a request for
+ * the {@link BackupTool}.
  */
 final class SnapshotTool {
     private SnapshotTool() {}
@@ -33,8 +34,12 @@ final class SnapshotTool {
         Path scratch = Path.of(arguments[2]);
         Properties result = new Properties();
         try {
-            SnapshotFile file = run(arguments[0], Path.of(arguments[1]), scratch, result);
-            result.setProperty("revision", Long.toString(file.revision()));
+            if (arguments[0].equals("backup")) {
+                BackupTool.run(Path.of(arguments[1]), scratch, result);
+            } else {
+                SnapshotFile file = run(arguments[0], Path.of(arguments[1]), scratch, result);
+                result.setProperty("revision", Long.toString(file.revision()));
+            }
         } catch (IOException | RuntimeException e) {
             result.setProperty("error", kind(e));
             result.setProperty(

@@ -30,7 +30,8 @@ public record ServerSettings(
         LogSettings log,
         AdapterSettings adapters,
         SecretsSettings secrets,
-        ZooKeeperSettings zookeeper) {
+        ZooKeeperSettings zookeeper,
+        BackupSettings backup) {
 
     public static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(
             NodeSettings.SECTION,
@@ -45,6 +46,7 @@ public record ServerSettings(
             TlsSettings.SECTION,
             ClusterSettings.SECTION,
             SnapshotSettings.SECTION,
+            BackupSettings.SECTION,
             HistorySettings.SECTION,
             LimitsSettings.SECTION,
             PeerSettings.SECTION,
@@ -55,7 +57,7 @@ public record ServerSettings(
             TracingSettings.SECTION,
             LogSettings.SECTION));
 
-    /** The released form without {@code adapters}, which are all enabled, and without a master key or a ZooKeeper port. */
+    /** The released form without {@code adapters}, which are all enabled, and without a master key, ZooKeeper port or backup. */
     public ServerSettings(
             NodeSettings node,
             ClientSettings client,
@@ -96,7 +98,8 @@ public record ServerSettings(
                 log,
                 new AdapterSettings(Set.of()),
                 new SecretsSettings(Optional.empty()),
-                ZooKeeperSettings.DEFAULTS);
+                ZooKeeperSettings.DEFAULTS,
+                BackupSettings.DEFAULTS);
     }
 
     /** The released form without {@code console} and {@code consul}, which get their defaults. */
@@ -160,25 +163,33 @@ public record ServerSettings(
                 new LogSettings(values),
                 new AdapterSettings(values),
                 new SecretsSettings(values),
-                new ZooKeeperSettings(values));
+                new ZooKeeperSettings(values),
+                new BackupSettings(values));
         // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
         if (values.allValid()) {
             checkPorts(values);
             checkProposeTimeout(values);
             checkMembers(values);
-            checkKeyFile(values);
+            checkPaths(values);
         }
     }
 
-    /** A copy of the data directory must not be enough to read the secrets. */
-    private void checkKeyFile(SettingValues values) {
+    /** A copy of the data directory must not be enough to read the secrets, and its loss must not include the backup. */
+    private void checkPaths(SettingValues values) {
+        secrets.keyFile().ifPresent(file -> checkOutsideData(values, SecretsSettings.KEY_FILE, file, "file"));
+        backup.keyFile().ifPresent(file -> checkOutsideData(values, BackupSettings.KEY_FILE, file, "file"));
+        if (backup.isEnabled() && !backup.isBucket()) {
+            checkOutsideData(values, BackupSettings.TARGET, Path.of(backup.target()), "directory");
+        }
+    }
+
+    private void checkOutsideData(SettingValues values, Setting<?> setting, Path path, String kind) {
         Path data = node.data().toAbsolutePath().normalize();
-        secrets.keyFile()
-                .ifPresent(file -> values.check(
-                        !file.toAbsolutePath().normalize().startsWith(data),
-                        SecretsSettings.KEY_FILE,
-                        file,
-                        "a file outside the data directory " + data));
+        values.check(
+                !path.toAbsolutePath().normalize().startsWith(data),
+                setting,
+                path,
+                "a " + kind + " outside the data directory " + data);
     }
 
     private void checkPorts(SettingValues values) {

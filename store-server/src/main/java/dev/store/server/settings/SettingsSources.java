@@ -36,7 +36,7 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
     private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.+");
 
     /** Sections that came after a release, whose users may have variables of their own such as {@code STORE_ZOOKEEPER_HOSTS}. */
-    private static final List<String> SHARED_PREFIXES = List.of("secrets", "zookeeper");
+    private static final List<String> SHARED_PREFIXES = List.of("backup", "secrets", "zookeeper");
 
     public SettingsSources {
         environment = Map.copyOf(environment);

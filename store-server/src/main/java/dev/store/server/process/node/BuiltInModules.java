@@ -19,6 +19,7 @@ import dev.store.server.core.traffic.PolicyPublication;
 import dev.store.server.core.traffic.PolicyView;
 import dev.store.server.service.access.AccessModule;
 import dev.store.server.service.audit.AuditModule;
+import dev.store.server.service.backup.BackupModule;
 import dev.store.server.service.configuration.ConfigModule;
 import dev.store.server.service.discovery.DiscoveryModule;
 import dev.store.server.service.events.EventsModule;
@@ -65,6 +66,7 @@ public final class BuiltInModules {
                 new AccessModule(),
                 new AuditModule(),
                 new QuotaModule(),
+                new BackupModule(),
                 new EventsModule()));
         for (Adapter adapter : Adapter.values()) {
             if (!adapters.isEnabled(adapter)) {

@@ -135,7 +135,10 @@ public final class RatisStarter implements ReplicaStarter {
                         Storage.DEFAULT.segmentBytes(),
                         settings.snapshot().logBytes(),
                         settings.snapshot().interval(),
-                        settings.snapshot().keepLogEntries(),
+                        // Any member may become the leader that continues the backup, so only the size limits its log.
+                        settings.backup().isEnabled()
+                                ? Integer.MAX_VALUE
+                                : settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes()),
                 ReplicaOptions.Batching.DEFAULT,
                 settings.cluster().founding());

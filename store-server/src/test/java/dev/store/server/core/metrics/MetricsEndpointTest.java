@@ -91,8 +91,9 @@ class MetricsEndpointTest extends OneNode {
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
                         .build());
-        // Only a node with TLS has certificates.
-        String known = scrape().body() + "store_certificate_expiry_timestamp_seconds";
+        // Only a node with TLS has certificates, and only one with a target has backups.
+        String known = scrape().body() + "store_certificate_expiry_timestamp_seconds"
+                + " store_backup_last_success_timestamp_seconds store_backup_failing";
         Path deploy = Path.of("..", "deploy");
 
         for (String file : List.of("prometheus/alerts.yml", "grafana/store.json")) {

@@ -18,7 +18,7 @@ public final class KeyringView implements RecordView {
     /** @param modRevision 0 if no secret has been published yet */
     record Stored(List<ByteString> wrappedKeys, long modRevision) {}
 
-    private static final Stored NONE = new Stored(List.of(), 0);
+    static final Stored NONE = new Stored(List.of(), 0);
 
     private final ViewMemory memory = new ViewMemory("keys of secrets", 1 << 20);
     private volatile Stored current = NONE;
@@ -67,7 +67,7 @@ public final class KeyringView implements RecordView {
         }
     }
 
-    private static Stored parse(KeyRecord row) {
+    static Stored parse(KeyRecord row) {
         try {
             return new Stored(KeyringRecord.parseFrom(row.value()).getWrappedKeysList(), row.modRevision());
         } catch (InvalidProtocolBufferException e) {

@@ -67,7 +67,10 @@ public final class Secrets {
         if (!version.getMasked()) {
             return version;
         }
-        ByteString content = open(name, stored.sealedContent(name, version.getVersion()));
+        return withContent(version, open(name, stored.sealedContent(name, version.getVersion())));
+    }
+
+    static ConfigEntry withContent(ConfigEntry version, ByteString content) {
         return version.toBuilder()
                 .setMasked(false)
                 .setContent(content)
@@ -126,7 +129,7 @@ public final class Secrets {
     }
 
     /** Binds a ciphertext to its entry, so that it cannot be copied into another one. */
-    private static String context(EntryName name) {
+    static String context(EntryName name) {
         return name.namespace() + "/" + name;
     }
 }

@@ -1,0 +1,60 @@
+package dev.store.server.service.backup;
+
+import dev.store.api.text.PrintableText;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+
+/** The point to which a restore returns: a revision, a time, or the end of the backup. A bound that is not given is infinite. */
+public record Moment(long revision, long timeMs) {
+
+    private static final long NONE = Long.MAX_VALUE;
+
+    /** Parses the value of {@code --at}. */
+    public static Moment parse(String text) {
+        String value = text.strip();
+        if (value.equals("latest")) {
+            return new Moment(NONE, NONE);
+        }
+        if (value.matches("\\d{1,18}")) {
+            return ofRevision(Long.parseLong(value));
+        }
+        try {
+            // Also accepts the forms that date(1), git and databases print.
+            String iso = value.replaceFirst("^(.{10}) ", "$1T")
+                    .replaceFirst(" ?UTC$", "Z")
+                    .replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2");
+            return new Moment(NONE, OffsetDateTime.parse(iso).toInstant().toEpochMilli());
+        } catch (DateTimeException | ArithmeticException e) {
+            boolean local = value.matches("\\d{4}-\\d\\d-\\d\\d([T ][\\d:.]+)?");
+            throw new IllegalArgumentException(
+                    "--at: " + PrintableText.of(value) + (local ? " has no time zone" : "")
+                            + " (expected: a time such as 2026-05-04T09:30:00Z or 2026-05-04T11:30:00+02:00, a revision, or latest)",
+                    e);
+        }
+    }
+
+    static Moment ofRevision(long revision) {
+        return new Moment(revision, NONE);
+    }
+
+    boolean isLatest() {
+        return revision == NONE && timeMs == NONE;
+    }
+
+    boolean isAtOrAfter(SnapshotName snapshot) {
+        return snapshot.revision() <= revision && snapshot.timeMs() <= timeMs;
+    }
+
+    boolean isIn(Window window) {
+        return isAtOrAfter(window.oldest())
+                && (isLatest() || revision <= window.lastRevision() || timeMs <= window.lastTimeMs());
+    }
+
+    String describe() {
+        if (isLatest()) {
+            return "latest";
+        }
+        return revision == NONE ? Instant.ofEpochMilli(timeMs).toString() : "revision " + revision;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.store.server.service.backup;
+
+import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import com.google.protobuf.ByteString;
+import dev.store.api.tls.TlsFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the S3 client's requests with one deadline for the whole exchange. The client's own transport has no write timeout, so a
+ * server that stops reading would block it forever.
+ */
+final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {
+
+    private static final int TIMEOUT_SECONDS = 30;
+
+    private final HttpClient http;
+
+    S3Transport(Optional<Path> caFile) {
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5));
+        caFile.ifPresent(
+                file -> builder.sslContext(TlsFiles.read(file, null, null).context()));
+        this.http = builder.build();
+    }
+
+    @Override
+    public ResponseInputStream request(
+            URL url,
+            String method,
+            Map<String, String> headers,
+            byte @Nullable [] body,
+            int connectMillis,
+            int readMillis)
+            throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url.toString()))
+                .method(
+                        method,
+                        body == null
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofByteArray(body));
+        headers.forEach((name, value) -> {
+            // Java sets these itself.
+            if (!name.equalsIgnoreCase("host") && !name.equalsIgnoreCase("content-length")) {
+                request.header(name, value);
+            }
+        });
+        ByteString.Output received = ByteString.newOutput();
+        HttpResponse<Void> response = await(http.sendAsync(
+                request.build(),
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(bytes -> {
+                    if (received.size() > Target.MAX_OBJECT_BYTES) {
+                        throw new IllegalStateException("the response is too large");
+                    }
+                    received.write(bytes, 0, bytes.length);
+                }))));
+        InputStream content = received.toByteString().newInput();
+        return new ResponseInputStream(
+                content, response.statusCode(), response.headers().map(), content);
+    }
+
+    private static HttpResponse<Void> await(Future<HttpResponse<Void>> exchange) throws IOException {
+        try {
+            return exchange.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(describe(Objects.requireNonNullElse(e.getCause(), e)), e);
+        } catch (TimeoutException e) {
+            exchange.cancel(true);
+            throw new IOException("no response within " + TIMEOUT_SECONDS + " s", e);
+        } catch (InterruptedException e) {
+            exchange.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        if (failure instanceof ConnectException) {
+            return "the host is unknown or refuses connections; check backup.s3-endpoint";
+        }
+        return failure instanceof SSLException
+                ? "TLS failed; check backup.s3-ca-file and the scheme of backup.s3-endpoint: " + failure.getMessage()
+                : failure.toString();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.store.server.settings;
+
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsCatalog;
+import dev.store.server.core.settings.SettingsErrors;
+import dev.store.server.core.settings.SettingsSection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Settings of continuous backup.
+ *
+ * @param target a directory or {@code s3://BUCKET/PREFIX}; empty if there is no continuous backup
+ * @param interval the time between two uploads of changes
+ * @param snapshotInterval the longest time between two snapshots
+ * @param retention how far back every moment can be restored
+ * @param keepSnapshots the number of snapshots that are kept at any age
+ * @param keyFile the file with the encryption keys; empty for no encryption
+ */
+public record BackupSettings(
+        String target,
+        Duration interval,
+        Duration snapshotInterval,
+        Duration retention,
+        int keepSnapshots,
+        Optional<Path> keyFile,
+        S3 s3) {
+
+    /** @param endpoint the server's URL; empty for Amazon S3 */
+    public record S3(String endpoint, String region, Optional<Path> credentialsFile, Optional<Path> caFile) {}
+
+    static final SettingsSection SECTION = new SettingsSection("backup");
+
+    /** Each interval adds an object, and the leader lists them all. */
+    private static final int MAX_INTERVALS = 200_000;
+
+    static final Setting<String> TARGET = SECTION.setting(
+            "target",
+            SettingType.text(
+                    "s3://[a-z0-9][a-z0-9.-]{1,62}(/[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}){0,6}/?|[^:\\p{Cc}]{0,1000}",
+                    "a directory, or s3://BUCKET/PREFIX in letters, digits, dots, dashes and underscores"),
+            "",
+            "Where the leader continuously saves backups. Use the same backup settings on all voters. Default: none.");
+    private static final Setting<Duration> INTERVAL = SECTION.setting(
+            "interval", SettingType.duration("100ms", "1m"), "30s", "Time between two uploads of changes.");
+    private static final Setting<Duration> SNAPSHOT_INTERVAL = SECTION.setting(
+            "snapshot-interval", SettingType.duration("1s", "30d"), "1d", "Longest time between two snapshots.");
+    private static final Setting<Duration> RETENTION = SECTION.setting(
+            "retention", SettingType.duration("1s", "120d"), "7d", "How far back every moment can be restored.");
+    private static final Setting<Integer> KEEP_SNAPSHOTS = SECTION.setting(
+            "keep-snapshots",
+            SettingType.number(1, 1_000),
+            "3",
+            "Number of the newest snapshots that are kept even if they are older than the retention.");
+    static final Setting<Optional<Path>> KEY_FILE = SECTION.setting(
+            "key-file",
+            SettingType.optional(SettingType.FILE),
+            "",
+            "File with the keys that encrypt the backup; the first one encrypts new objects. Default: no encryption.");
+    private static final Setting<String> ENDPOINT = SECTION.setting(
+            "s3-endpoint",
+            SettingType.text(
+                    "(https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:]{2,39}])(:\\d{1,5})?/?)?",
+                    "https://HOST:PORT or http://HOST:PORT"),
+            "",
+            "URL of the S3-compatible server. Default: Amazon S3 in backup.s3-region.");
+    private static final Setting<String> REGION = SECTION.setting(
+            "s3-region",
+            SettingType.text("[A-Za-z0-9-]{1,63}", "a name such as eu-west-1"),
+            "us-east-1",
+            "Region of the bucket.");
+    private static final Setting<Optional<Path>> CREDENTIALS = SECTION.setting(
+            "s3-credentials-file",
+            SettingType.optional(SettingType.FILE),
+            "",
+            "File that sets aws_access_key_id and aws_secret_access_key. It is read for each request.");
+    private static final Setting<Optional<Path>> CA = SECTION.setting(
+            "s3-ca-file",
+            SettingType.optional(SettingType.FILE),
+            "",
+            "PEM file with the CA of the S3 server. Default: the CAs that Java trusts.");
+
+    static final BackupSettings DEFAULTS = new BackupSettings(
+            new SettingValues(new SettingsCatalog(List.of(SECTION)), Map.of(), new SettingsErrors()));
+
+    BackupSettings(SettingValues values) {
+        this(
+                values.get(TARGET),
+                values.get(INTERVAL),
+                values.get(SNAPSHOT_INTERVAL),
+                values.get(RETENTION),
+                values.get(KEEP_SNAPSHOTS),
+                values.get(KEY_FILE),
+                new S3(values.get(ENDPOINT), values.get(REGION), values.get(CREDENTIALS), values.get(CA)));
+        values.check(
+                !isBucket() || s3.credentialsFile().isPresent(),
+                CREDENTIALS,
+                "not set",
+                "a file, because backup.target is a bucket");
+        long leastMillis = retention.plus(snapshotInterval).toMillis() / MAX_INTERVALS;
+        values.check(
+                interval.toMillis() >= leastMillis,
+                INTERVAL,
+                values.text(INTERVAL),
+                "at least " + leastMillis + "ms, or a shorter backup.retention and backup.snapshot-interval");
+    }
+
+    public boolean isEnabled() {
+        return !target.isEmpty();
+    }
+
+    public boolean isBucket() {
+        return target.startsWith("s3://");
+    }
+}
