@@ -31,6 +31,7 @@ import dev.store.cli.namespaces.NamespaceCommands;
 import dev.store.cli.programs.ExecCommand;
 import dev.store.cli.programs.RenderCommand;
 import dev.store.cli.services.ServiceCommands;
+import dev.store.cli.snapshots.BackupCommands;
 import dev.store.cli.snapshots.SnapshotCommands;
 import dev.store.cli.traffic.GatewayCommands;
 import dev.store.cli.traffic.TrafficCommands;
@@ -116,6 +117,7 @@ final class CommandTree {
         all.put("member", MemberCommands::tree);
         all.put("status", StatusCommand::new);
         all.put("snapshot", SnapshotCommands::tree);
+        all.put("backup", BackupCommands::tree);
         all.put("login", LoginCommand::new);
         all.put("passwd", PasswdCommand::new);
         all.put("logout", LogoutCommand::new);

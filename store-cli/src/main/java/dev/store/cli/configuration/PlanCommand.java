@@ -94,7 +94,7 @@ abstract class PlanCommand extends CallCommand {
         Set<String> groups = groupsToRead(source);
         ChangePlan plan = plan(source, target, groups);
         PlanRequests requests = new PlanRequests(context, target, review);
-        Set<String> schemasToForce = validate(target, plan);
+        Set<String> schemasToForce = validate(context, target, plan, dryRun);
         if (expectedPlan != null && !expectedPlan.equals(plan.id(target.name())) && !plan.isEmpty()) {
             throw new LocalFailure(
                     ErrorCode.VERSION_CONFLICT.name(),
@@ -119,7 +119,7 @@ abstract class PlanCommand extends CallCommand {
             context.out().flush();
         }
         if (!dryRun && !plan.isEmpty()) {
-            confirm(target);
+            ProtectionPrompt.confirmPlan(this, yes, target.title());
             PlanWrites writes = new PlanWrites(
                     plan,
                     schemasToForce,
@@ -163,18 +163,7 @@ abstract class PlanCommand extends CallCommand {
                 .retain(name -> selection.includes(name)
                         && (source.groups.isEmpty() || source.groups.contains(ConfigSet.group(name))));
         selection.requireFound(wanted, present);
-        for (String secret : selection.secrets) {
-            try {
-                if (wanted.entries.containsKey(secret)) {
-                    target.reveal(present, secret);
-                }
-            } catch (StoreException e) {
-                // A caller who may write a secret but not read it replaces it without a comparison.
-                if (e.code() != ErrorCode.PERMISSION_DENIED) {
-                    throw e;
-                }
-            }
-        }
+        revealSecrets(selection.secrets, wanted, target, present);
         ChangePlan plan = new ChangePlan(wanted, present, selection.secrets, prune);
         if (plan.count(ChangePlan.Action.DELETE) > 0 && !source.unknown.isEmpty()) {
             throw FileTree.invalid(
@@ -188,10 +177,26 @@ abstract class PlanCommand extends CallCommand {
         return plan;
     }
 
+    /** Reads the target's content of the named secrets, so that they can be compared. */
+    static void revealSecrets(List<String> secrets, ConfigSet wanted, ConfigNamespace target, ConfigSet present) {
+        for (String secret : secrets) {
+            try {
+                if (wanted.entries.containsKey(secret)) {
+                    target.reveal(present, secret);
+                }
+            } catch (StoreException e) {
+                // A caller who may write a secret but not read it replaces it without a comparison.
+                if (e.code() != ErrorCode.PERMISSION_DENIED) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /** Fails if a plan that deletes something may rest on a misread source. */
     void checkDeletions(ChangePlan plan) {}
 
-    private Set<String> validate(ConfigNamespace target, ChangePlan plan) {
+    static Set<String> validate(Context context, ConfigNamespace target, ChangePlan plan, boolean dryRun) {
         try {
             return new PlanValidator(context, target, plan).validate();
         } catch (StoreException e) {
@@ -219,22 +224,12 @@ abstract class PlanCommand extends CallCommand {
         if (plan.isEmpty()) {
             return "nothing to change, " + plan.unchanged() + " unchanged";
         }
-        return "plan " + plan.id(target.name()) + ": " + plan.count(ChangePlan.Action.CREATE) + " to create, "
-                + plan.count(ChangePlan.Action.UPDATE) + " to update, " + plan.count(ChangePlan.Action.DELETE)
-                + " to delete, " + plan.unchanged() + " unchanged";
+        return "plan " + plan.id(target.name()) + ": " + counts(plan);
     }
 
-    private void confirm(ConfigNamespace target) throws IOException {
-        if (yes) {
-            return;
-        }
-        if (json() || !ProtectionPrompt.isInteractive(context)) {
-            throw new LocalFailure(
-                    "INVALID_ARGUMENT",
-                    "the plan was not applied",
-                    "Pass --yes to apply it without a question, or --dry-run to only show it.",
-                    ExitCode.USAGE);
-        }
-        ProtectionPrompt.ask(context, "Apply this plan to " + target.title() + "?");
+    static String counts(ChangePlan plan) {
+        return plan.count(ChangePlan.Action.CREATE) + " to create, "
+                + plan.count(ChangePlan.Action.UPDATE) + " to update, " + plan.count(ChangePlan.Action.DELETE)
+                + " to delete, " + plan.unchanged() + " unchanged";
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.error.StoreException;
+import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
@@ -56,6 +57,21 @@ public final class ProtectionPrompt {
                 .println("This change removes protection:\n  "
                         + lost.replaceAll("\\p{Cc}", "?").replace("; ", "\n  "));
         ask(context, "Continue?");
+    }
+
+    /** Fails unless {@code --yes} was passed, or the user at the terminal accepts the plan that was shown. */
+    public static void confirmPlan(CallCommand command, boolean yes, String target) throws IOException {
+        if (yes) {
+            return;
+        }
+        if (command.json() || !isInteractive(command.context)) {
+            throw new LocalFailure(
+                    "INVALID_ARGUMENT",
+                    "the plan was not applied",
+                    "Pass --yes to apply it without a question, or --dry-run to only show it.",
+                    ExitCode.USAGE);
+        }
+        ask(command.context, "Apply this plan to " + target + "?");
     }
 
     /** Fails unless the user answers yes. */

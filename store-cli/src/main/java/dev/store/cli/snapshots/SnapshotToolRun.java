@@ -48,6 +48,10 @@ final class SnapshotToolRun implements Closeable {
         return scratch.resolve("snapshot");
     }
 
+    Path file(String name) {
+        return scratch.resolve(name);
+    }
+
     /** Runs the tool, and throws its error. {@code damaged} converts a description of damage. */
     void run(String action, Path source, Function<String, LocalFailure> damaged) throws IOException {
         String launcher = context.environment().getOrDefault("STORE_LAUNCHER", "");
@@ -86,8 +90,23 @@ final class SnapshotToolRun implements Closeable {
                         message,
                         "Stop the member first, or save the snapshot without --from-data.",
                         ExitCode.CONFLICT);
-            default -> throw new IOException(message);
+            case "not-empty" ->
+                throw new LocalFailure(
+                        "DATA_NOT_EMPTY",
+                        message,
+                        "Nothing was changed. Stop the node and move its data aside, or select a part with --namespace, --group or --prefix.",
+                        ExitCode.CONFLICT);
+            case "BACKUP_DAMAGED", "BACKUP_NOT_FOUND" ->
+                throw new LocalFailure(result("error"), message, "Nothing was changed.", ExitCode.NO);
+            case "BACKUP_AMBIGUOUS", "BACKUP_TOO_NEW", "BACKUP_WRONG_KEY" ->
+                throw new LocalFailure(result("error"), message, "Nothing was changed.", ExitCode.CONFLICT);
+            // An IOException that mentions a broken pipe would count as success.
+            default -> throw new LocalFailure("LOCAL_FAILURE", message, "", ExitCode.FAILED);
         }
+    }
+
+    String result(String name) {
+        return result.getProperty(name, "");
     }
 
     long revision() {

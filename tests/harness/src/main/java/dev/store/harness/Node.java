@@ -261,7 +261,7 @@ public final class Node implements AutoCloseable {
         }
         try {
             Files.createDirectories(temporary());
-            Files.writeString(directory.resolve("store.yaml"), yaml());
+            Files.writeString(settingsFile(), yaml());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to " + directory, e);
         }
@@ -269,8 +269,7 @@ public final class Node implements AutoCloseable {
                 distribution.serverCommand(jars, devices.patches(), productMemory || devices.productMemory());
         // This way, the temporary files of a killed process are deleted with the cluster.
         command.add(1, "-Djava.io.tmpdir=" + temporary());
-        command.addAll(
-                List.of("server", "--config", directory.resolve("store.yaml").toString()));
+        command.addAll(List.of("server", "--config", settingsFile().toString()));
         command.addAll(0, address.launch());
         Map<String, String> environment = new TreeMap<>(Map.of("MALLOC_ARENA_MAX", "2", "ROCKSDB_MUSL_LIBC", "false"));
         if (devices.shim() != null) {
@@ -280,6 +279,11 @@ public final class Node implements AutoCloseable {
         process = ChildProcesses.start(command, directory, log().toFile(), environment);
         replaceClient(connect());
         paused = false;
+    }
+
+    /** The settings of the latest start. */
+    public Path settingsFile() {
+        return directory.resolve("store.yaml");
     }
 
     /** Opens a new client of this node, with TLS if the node uses it. */

@@ -1,0 +1,175 @@
+package dev.store.cli.configuration;
+
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.RestorePlan;
+import dev.store.cli.layouts.FileTree;
+import dev.store.cli.print.Json;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The plan that restores configuration entries and schemas, with the steps of {@code config promote}. */
+public final class ConfigRestore implements RestorePlan {
+
+    /** The options that select entries, and that describe their new versions. */
+    public static final class Options {
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                order = 6,
+                description = "Restore this group of entries; may be repeated.")
+        List<String> groups = new ArrayList<>();
+
+        @Option(
+                names = "--secret",
+                paramLabel = "GROUP/NAME",
+                order = 7,
+                description = "Include this secret, which needs the setting secrets.key-file; may be repeated.")
+        List<String> secrets = new ArrayList<>();
+
+        @Mixin
+        final ReviewOptions review = new ReviewOptions();
+
+        public List<String> groups() {
+            return groups;
+        }
+
+        public List<String> secrets() {
+            return secrets;
+        }
+
+        /** @param selected whether the restore includes configuration */
+        public void validate(boolean selected) {
+            var unused = selection().groupsToRead();
+            for (String secret : secrets) {
+                if (!selected || !(groups.isEmpty() || groups.contains(ConfigSet.group(secret)))) {
+                    throw new IllegalArgumentException(
+                            "--secret: " + secret + " (expected: an entry of a selected group)");
+                }
+            }
+        }
+
+        public boolean isRequest() {
+            return review.isRequest();
+        }
+
+        /** Fails unless the caller may read the entries. Returns the cluster's id. */
+        public long probe(BlockingClient client, String namespace) {
+            ConfigListRequest request = ConfigListRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .setGroup(groups.isEmpty() ? "" : groups.get(0))
+                    .setLimit(1)
+                    .build();
+            return client.unary(ConfigMethods.list(), request).getHeader().getClusterId();
+        }
+
+        private ConfigSelection selection() {
+            ConfigSelection selection = new ConfigSelection();
+            selection.groups = groups;
+            selection.secrets = secrets;
+            return selection;
+        }
+    }
+
+    private final CallCommand command;
+    private final ConfigNamespace target;
+    private final Set<String> groups;
+    private final ChangePlan plan;
+    private final PlanRequests requests;
+    private final PlanWrites writes;
+
+    /** @param exported the directory with the files of the server's {@code NamespaceExport} */
+    public ConfigRestore(
+            CallCommand command,
+            BlockingClient client,
+            Options options,
+            Path exported,
+            String comment,
+            boolean prune,
+            boolean dryRun)
+            throws IOException {
+        this.command = command;
+        this.target = new ConfigNamespace(client, command.namespace(), "the cluster");
+        this.groups = Set.copyOf(options.groups);
+        ConfigSet wanted = read(exported);
+        ConfigSet present = target.read(groups, false);
+        options.selection().requireFound(wanted, present);
+        PlanCommand.revealSecrets(options.secrets, wanted, target, present);
+        this.plan = new ChangePlan(wanted, present, options.secrets, prune);
+        this.requests = new PlanRequests(command.context, target, options.review);
+        this.writes = new PlanWrites(
+                plan,
+                PlanCommand.validate(command.context, target, plan, dryRun),
+                target.name(),
+                new ChangeAuthorOptions().author(command.context),
+                comment,
+                options.review.overrideReason());
+        ContentWarnings.fromServer(command.context, plan.missingSecrets());
+    }
+
+    private static ConfigSet read(Path exported) throws IOException {
+        if (Files.size(exported.resolve("entries")) + Files.size(exported.resolve("schemas")) > FileTree.MAX_BYTES) {
+            throw new IllegalArgumentException("the entries in the backup are too large (expected: at most "
+                    + FileTree.MAX_BYTES + " bytes; select fewer with --group)");
+        }
+        ConfigSet set = new ConfigSet();
+        try (InputStream entries = new BufferedInputStream(Files.newInputStream(exported.resolve("entries")));
+                InputStream schemas = new BufferedInputStream(Files.newInputStream(exported.resolve("schemas")))) {
+            for (ConfigEntry entry; (entry = ConfigEntry.parseDelimitedFrom(entries)) != null; ) {
+                set.entries.put(ConfigText.name(entry.getKey()), ConfigSet.Entry.of(entry));
+            }
+            for (ConfigSchema schema; (schema = ConfigSchema.parseDelimitedFrom(schemas)) != null; ) {
+                set.schemas.put(ConfigSet.name(schema), schema);
+            }
+        }
+        return set;
+    }
+
+    @Override
+    public boolean hasSource() {
+        return !plan.source.groups().isEmpty();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return plan.isEmpty();
+    }
+
+    @Override
+    public void show(Json document) throws IOException {
+        PlanPrinter printer = new PlanPrinter(command.context, target, plan);
+        if (command.json()) {
+            printer.fields(document.object("configuration")).endObject();
+            return;
+        }
+        printer.print(PlanPrinter::verb);
+        long requested = requests.count(plan);
+        printer.line("configuration: " + PlanCommand.counts(plan)
+                + (requested == 0 ? "" : "; " + requested + " for approval"));
+    }
+
+    @Override
+    public void write(Json document) throws IOException {
+        PlanExecutor executor = new PlanExecutor(command.context, target, plan, writes, requests);
+        executor.requireCurrent(target.read(groups, false));
+        executor.execute();
+        if (command.json()) {
+            executor.fields(document.object("configuration_written"));
+            document.endObject();
+        } else {
+            executor.print();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package dev.store.cli.snapshots;
+
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.Context;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Json;
+import java.io.IOException;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code store backup restore} command: restore a node's data directory, or a part of a running cluster. */
+@Command(
+        name = "restore",
+        header = "Restore the cluster, or a part of it, as it was at a moment.",
+        description = {
+            "Without a selection, the command creates a node's data directory, which must be empty. Stop all nodes, run it on"
+                    + " each voter with the same --at, and start them again.",
+            "With --namespace, --group or --prefix, it shows how those keys and configuration entries differ from the backup,"
+                    + " and then writes them to the running cluster as new versions."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  store backup restore --config store.yaml --at 2026-05-04T09:30:00Z",
+            "  store backup restore --config store.yaml --at 81234 -n shop --group pay"
+        })
+final class BackupRestore extends CallCommand {
+
+    @Option(
+            names = "--at",
+            paramLabel = "MOMENT",
+            required = true,
+            order = 1,
+            description = "A time with its zone, a revision, or `latest`.")
+    String at = "";
+
+    @Option(
+            names = "--from",
+            paramLabel = "HISTORY",
+            order = 4,
+            description =
+                    "Cluster name or history, as `store backup list` shows it. Default: the setting cluster.name.")
+    @Nullable
+    String from;
+
+    @Mixin
+    final BackupOptions backup = new BackupOptions();
+
+    @Mixin
+    final PartialRestore part = new PartialRestore();
+
+    BackupRestore(Context context) {
+        super(context);
+    }
+
+    @Override
+    protected int execute() throws IOException {
+        if (cluster.hasNamespaceOption() || part.hasSelection()) {
+            return super.execute();
+        }
+        part.requireUnused();
+        try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context))) {
+            backup.run(context, tool, "restore", request());
+            if (json()) {
+                context.println(fields(tool)
+                        .field("member", tool.result("member"))
+                        .field("data", tool.result("data"))
+                        .endObject()
+                        .take());
+                return ExitCode.OK;
+            }
+            String others = String.join(", ", tool.result("others").lines().toList());
+            context.println("restored " + title(tool) + " into " + tool.result("data") + " for member "
+                    + tool.result("member"));
+            context.println(
+                    others.isEmpty()
+                            ? "cluster.members names no other node, so this one starts as a single-node cluster."
+                            : "Use the same --at on " + others + ". Then start the nodes.");
+            context.println("Users, roles and tokens are those of that moment. Tokens revoked since then work again.");
+        }
+        return ExitCode.OK;
+    }
+
+    @Override
+    protected int run(BlockingClient client) throws IOException {
+        long clusterId = part.probe(this, client);
+        // The member may close a connection that is idle while the backup is read.
+        client.close();
+        try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context));
+                BlockingClient writer = blockingClient()) {
+            backup.run(context, tool, "export", part.select(request(), namespace()));
+            if (from == null && !tool.result("cluster").equals(Long.toString(clusterId))) {
+                throw new LocalFailure(
+                        "BACKUP_OTHER_CLUSTER",
+                        "the backup " + tool.result("history") + " is from another cluster than the one at "
+                                + client.endpoint(),
+                        "Nothing was changed. Check the context and --endpoints, or name the backup with --from.",
+                        ExitCode.CONFLICT);
+            }
+            return part.run(this, writer, tool, title(tool), fields(tool));
+        }
+    }
+
+    private Properties request() {
+        Properties request = new Properties();
+        request.setProperty("at", at);
+        if (from != null) {
+            request.setProperty("from", from);
+        }
+        return request;
+    }
+
+    private static String title(SnapshotToolRun tool) {
+        long timeMs = Long.parseLong(tool.result("time"));
+        return "revision " + tool.revision() + (timeMs == 0 ? "" : " (" + BackupList.time(timeMs) + ")") + " of "
+                + tool.result("history");
+    }
+
+    private static Json fields(SnapshotToolRun tool) {
+        return new Json()
+                .object()
+                .field("history", tool.result("history"))
+                .field("revision", tool.revision())
+                .field("time_ms", Long.parseLong(tool.result("time")));
+    }
+}

@@ -1,0 +1,235 @@
+package dev.store.cli.snapshots;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Range;
+import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.RangeResponse;
+import dev.store.api.v1.RangeResult;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Methods;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.Context;
+import dev.store.cli.command.RestorePlan;
+import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The plan that restores keys. It merges the sorted keys of the backup and of the cluster, and keeps the differences in a file, so any
+ * number of keys fits in memory. A key that has a lease on either side belongs to a running program, and is left alone.
+ */
+final class KeyRestore implements RestorePlan {
+
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    private static final int SHOWN_VALUE_BYTES = 200;
+    private static final ByteString CONSUL_FLAGS = ByteString.copyFromUtf8("\0consul/meta");
+
+    /** Stands for a key that does not exist. Its revisions are 0. */
+    private static final KeyValue ABSENT = KeyValue.getDefaultInstance();
+
+    private final CallCommand command;
+    private final BlockingClient client;
+    private final boolean prune;
+
+    /** For each difference, the cluster's and then the backup's {@link KeyValue}. */
+    private final Path differences;
+
+    private final boolean hasSource;
+    private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
+
+    /** The Consul adapter ignores flags that are older than their key, so they are written again even if they are equal. */
+    private ByteString flagsOfCreatedKey = ByteString.EMPTY;
+
+    private enum Outcome {
+        CREATE,
+        UPDATE,
+        DELETE,
+        UNCHANGED,
+        KEPT,
+        LEASED;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private interface Visitor {
+        void visit(ByteString key, KeyValue present, KeyValue wanted) throws IOException;
+    }
+
+    /** Fails unless the caller may read the keys. Returns the cluster's id. */
+    static long probe(BlockingClient client, String namespace, ByteString prefix) {
+        return read(client, namespace, range(prefix).setKeysOnly(true).setLimit(1))
+                .getHeader()
+                .getClusterId();
+    }
+
+    /** @param exported the directory with the files of the server's {@code NamespaceExport} */
+    KeyRestore(CallCommand command, BlockingClient client, ByteString prefix, Path exported, boolean prune)
+            throws IOException {
+        this.command = command;
+        this.client = client;
+        this.prune = prune;
+        this.differences = exported.resolve("differences");
+        this.hasSource = Files.size(exported.resolve("keys")) > 0;
+        try (InputStream backup = new BufferedInputStream(Files.newInputStream(exported.resolve("keys")));
+                OutputStream out = new BufferedOutputStream(Files.newOutputStream(differences))) {
+            compare(range(prefix).setLimit(Limits.PAGE_ENTRIES), backup, out);
+        }
+    }
+
+    private static Range.Builder range(ByteString prefix) {
+        return Range.newBuilder().setKeys(KeySelector.newBuilder().setPrefix(prefix));
+    }
+
+    private static RangeResponse read(BlockingClient client, String namespace, Range.Builder range) {
+        return client.unary(
+                Methods.range(),
+                RangeRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setRange(range)
+                        .build());
+    }
+
+    private void compare(Range.Builder range, InputStream backup, OutputStream out) throws IOException {
+        KeyValue wanted = KeyValue.parseDelimitedFrom(backup);
+        RangeResult page;
+        do {
+            page = read(client, command.namespace(), range).getResult();
+            range.setContinuation(page.getContinuation());
+            for (KeyValue present : page.getEntriesList()) {
+                KeyValue match = ABSENT;
+                while (wanted != null && ORDER.compare(wanted.getKey(), present.getKey()) <= 0) {
+                    if (wanted.getKey().equals(present.getKey())) {
+                        match = wanted;
+                    } else {
+                        add(ABSENT, wanted, out);
+                    }
+                    wanted = KeyValue.parseDelimitedFrom(backup);
+                }
+                add(present, match, out);
+            }
+        } while (page.getMore());
+        for (; wanted != null; wanted = KeyValue.parseDelimitedFrom(backup)) {
+            add(ABSENT, wanted, out);
+        }
+    }
+
+    private void add(KeyValue present, KeyValue wanted, OutputStream out) throws IOException {
+        Outcome outcome = outcome(present, wanted);
+        if (outcome == Outcome.UPDATE
+                && present.getValue().equals(wanted.getValue())
+                && !wanted.getKey().equals(flagsOfCreatedKey)) {
+            outcome = Outcome.UNCHANGED;
+        } else if (outcome == Outcome.CREATE) {
+            flagsOfCreatedKey = wanted.getKey().concat(CONSUL_FLAGS);
+        }
+        counts.merge(outcome, 1L, Long::sum);
+        if (outcome == Outcome.CREATE || outcome == Outcome.UPDATE || outcome == Outcome.DELETE) {
+            present.writeDelimitedTo(out);
+            wanted.writeDelimitedTo(out);
+        }
+    }
+
+    private Outcome outcome(KeyValue present, KeyValue wanted) {
+        if (present.getLeaseId() != 0 || wanted.getLeaseId() != 0) {
+            return Outcome.LEASED;
+        }
+        if (!exists(wanted)) {
+            return prune ? Outcome.DELETE : Outcome.KEPT;
+        }
+        return exists(present) ? Outcome.UPDATE : Outcome.CREATE;
+    }
+
+    private static boolean exists(KeyValue entry) {
+        return entry.getModRevision() != 0;
+    }
+
+    private long count(Outcome outcome) {
+        return counts.getOrDefault(outcome, 0L);
+    }
+
+    @Override
+    public boolean hasSource() {
+        return hasSource;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return count(Outcome.CREATE) + count(Outcome.UPDATE) + count(Outcome.DELETE) == 0;
+    }
+
+    @Override
+    public void show(Json document) throws IOException {
+        Context context = command.context;
+        if (command.json()) {
+            document.object("keys").array("changes");
+            forEach((key, present, wanted) -> document.object()
+                    .bytes("key", key)
+                    .field("action", outcome(present, wanted).word())
+                    .endObject());
+            document.endArray();
+            for (Outcome outcome : Outcome.values()) {
+                document.field(outcome.word(), count(outcome));
+            }
+            document.endObject();
+            return;
+        }
+        forEach((key, present, wanted) -> {
+            int common = Arrays.mismatch(
+                    present.getValue().toByteArray(), wanted.getValue().toByteArray());
+            context.println(outcome(present, wanted).word() + " key " + Text.line(key) + excerpt("-", present, common)
+                    + excerpt("+", wanted, common));
+        });
+        context.println("keys: " + count(Outcome.CREATE) + " to create, " + count(Outcome.UPDATE) + " to update, "
+                + count(Outcome.DELETE) + " to delete, " + count(Outcome.UNCHANGED) + " unchanged"
+                + (count(Outcome.KEPT) == 0 ? "" : "; " + count(Outcome.KEPT) + " newer, which only --prune deletes")
+                + (count(Outcome.LEASED) == 0 ? "" : "; " + count(Outcome.LEASED) + " ignored because of a lease"));
+    }
+
+    /** A line with the part of a value around its first differing byte. */
+    private static String excerpt(String sign, KeyValue entry, int commonBytes) {
+        ByteString value = entry.getValue();
+        int start = Math.max(0, commonBytes - SHOWN_VALUE_BYTES / 2);
+        int end = Math.min(value.size(), start + SHOWN_VALUE_BYTES);
+        return exists(entry)
+                ? "\n" + sign + (start > 0 ? "..." : "") + Text.line(value.substring(start, end))
+                        + (end < value.size() ? "..." : "")
+                : "";
+    }
+
+    @Override
+    public void write(Json document) throws IOException {
+        GuardedWrites writes = new GuardedWrites(client, command.namespace());
+        forEach((key, present, wanted) ->
+                writes.add(key, present.getModRevision(), exists(wanted) ? wanted.getValue() : null));
+        writes.flush();
+        document.field("keys_written", writes.written());
+        if (!command.json()) {
+            command.context.println("restored " + Text.count(writes.written(), "key", "keys"));
+        }
+    }
+
+    private void forEach(Visitor visitor) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(differences))) {
+            for (KeyValue present; (present = KeyValue.parseDelimitedFrom(in)) != null; ) {
+                KeyValue wanted = KeyValue.parseDelimitedFrom(in);
+                visitor.visit((exists(wanted) ? wanted : present).getKey(), present, wanted);
+            }
+        }
+    }
+}
