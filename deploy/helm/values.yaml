@@ -166,6 +166,9 @@ backup:
 restore:
   # A file in the backup claim, such as store-20260131T031700Z.snapshot.
   file: ""
+  # Or a moment of the continuous backup in settings.backup: the values of `store backup restore --at` and `--from`, as strings.
+  at: ""
+  from: ""
 
 # `store kubernetes sync`
 sync:

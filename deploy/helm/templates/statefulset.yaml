@@ -7,6 +7,9 @@
 {{- if and .Values.restore.file (or (ne (int .Values.replicas) 1) (not .Values.clusterName)) -}}
 {{- fail "restore.file needs replicas: 1 and a new clusterName; unset it before you add members" -}}
 {{- end -}}
+{{- if and .Values.restore.at (or (ne (int .Values.replicas) 1) .Values.restore.file) -}}
+{{- fail "restore.at needs replicas: 1 and no restore.file; unset it before you add members" -}}
+{{- end -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -50,7 +53,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- $selector | nindent 14 }}
-      {{- if .Values.restore.file }}
+      {{- if or .Values.restore.file .Values.restore.at }}
       initContainers:
         - name: restore
           command:
@@ -60,10 +63,16 @@ spec:
               cd /var/lib/store
               if [ -e data ]; then echo "the volume has data, so nothing is restored"; exit; fi
               rm -rf restoring
+              {{- if .Values.restore.at }}
+              store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}--set node.data=restoring
+              {{- else }}
               store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring
+              {{- end }}
               mv restoring data
           {{- include "store.memberContainer" . | nindent 10 }}
+            {{- if .Values.restore.file }}
             - {name: backups, mountPath: /var/backups/store, readOnly: true}
+            {{- end }}
       {{- end }}
       containers:
         - name: store

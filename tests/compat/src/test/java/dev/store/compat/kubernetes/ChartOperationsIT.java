@@ -86,6 +86,31 @@ class ChartOperationsIT {
     }
 
     @Test
+    @Tag("long")
+    void continuousBackupIsRestoredToARevision() throws IOException {
+        try (ChartRelease release = new ChartRelease()) {
+            String values = "--set=replicas=1,initialMembers=1,backup.enabled=true,"
+                    + "settings.backup.target=/var/backups/store,settings.backup.interval=4s,"
+                    + "extraVolumes[0].name=target,extraVolumes[0].persistentVolumeClaim.claimName=store-backup,"
+                    + "extraVolumeMounts[0].name=target,extraVolumeMounts[0].mountPath=/var/backups/store";
+            release.deploy(values);
+            start(release, 0);
+            awaitLog(release.member(0), "snapshot saved and verified");
+            String put = release.asRoot(0, "store put greeting hello -o json");
+            String revision = put.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");
+            release.asRoot(0, "store put greeting mistake; until store backup list -o json"
+                    + " | jq -e '.windows[0].to_revision > " + revision + "'; do :; done");
+            release.uninstall();
+            release.loseVolume(0);
+
+            release.deploy(values, "--set-string=restore.at=" + revision);
+            start(release, 0);
+
+            assertThat(release.asRoot(0, "store get greeting")).contains("hello");
+        }
+    }
+
+    @Test
     void emptyPodsNeverFoundASecondCluster() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
             release.deploy("--set=replicas=1,initialMembers=1");
