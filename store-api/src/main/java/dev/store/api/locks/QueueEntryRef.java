@@ -112,10 +112,10 @@ final class QueueEntryRef {
         }
     }
 
+    /** UNAUTHENTICATED is no proof: a member cannot withdraw the entry of a request whose token has expired while it waited. */
     private static boolean provesNoEntry(Throwable failure) {
         return switch (GrpcErrors.fromGrpc(failure).code()) {
-            case WAIT_TIMEOUT, LEASE_NOT_FOUND, INVALID_ARGUMENT, LOCK_MISMATCH, PERMISSION_DENIED, UNAUTHENTICATED ->
-                true;
+            case WAIT_TIMEOUT, LEASE_NOT_FOUND, INVALID_ARGUMENT, LOCK_MISMATCH, PERMISSION_DENIED -> true;
             default -> false;
         };
     }

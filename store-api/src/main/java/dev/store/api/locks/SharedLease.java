@@ -67,7 +67,13 @@ final class SharedLease {
     }
 
     private static boolean isLost(CompletableFuture<Lease> opened) {
-        return opened.isDone() && opened.join().remaining().isZero();
+        Lease granted = granted(opened);
+        return granted != null && granted.remaining().isZero();
+    }
+
+    /** The result of a grant; null while it is in flight, and if it has failed. */
+    private static @Nullable Lease granted(CompletableFuture<Lease> grant) {
+        return grant.isDone() && !grant.isCompletedExceptionally() ? grant.join() : null;
     }
 
     synchronized void release() {
@@ -97,7 +103,7 @@ final class SharedLease {
     void letGoIfUnused(Lease of) {
         synchronized (this) {
             CompletableFuture<Lease> present = lease;
-            if (users > 0 || present == null || present.getNow(null) != of) {
+            if (users > 0 || present == null || granted(present) != of) {
                 return;
             }
             lease = null;
