@@ -1,5 +1,6 @@
 package dev.store.raft;
 
+import dev.store.raft.keyspace.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.UUID;
  * @param storage the sizes that control the log and snapshots
  * @param batching how proposals are batched into log entries
  * @param founding when an empty data directory may found a cluster
+ * @param maxFeatureLevel the highest feature level that this member agrees to
  */
 public record ReplicaOptions(
         PeerAddress self,
@@ -28,7 +30,8 @@ public record ReplicaOptions(
         Timings timings,
         Storage storage,
         Batching batching,
-        FoundingPolicy founding) {
+        FoundingPolicy founding,
+        int maxFeatureLevel) {
 
     public ReplicaOptions {
         Objects.requireNonNull(self, "self");
@@ -43,7 +46,7 @@ public record ReplicaOptions(
         }
     }
 
-    /** Uses the default for {@code founding}. */
+    /** Uses the defaults for {@code founding} and {@code maxFeatureLevel}. */
     public ReplicaOptions(
             PeerAddress self,
             UUID groupId,
@@ -52,7 +55,16 @@ public record ReplicaOptions(
             Timings timings,
             Storage storage,
             Batching batching) {
-        this(self, groupId, initialMembers, location, timings, storage, batching, FoundingPolicy.DEFAULT);
+        this(
+                self,
+                groupId,
+                initialMembers,
+                location,
+                timings,
+                storage,
+                batching,
+                FoundingPolicy.DEFAULT,
+                FeatureLevel.NEWEST);
     }
 
     /** Returns options with the defaults for a low-latency network. */

@@ -1,6 +1,7 @@
 package dev.store.cli.members;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.LogFigures;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
@@ -82,9 +83,8 @@ public final class StatusCommand extends CallCommand {
             .onlyIf(Report::responded)
             .cell(
                     "NOTE",
-                    report -> report.responded()
-                            ? String.join("; ", report.statusOrDefault().getProblemsList())
-                            : errorText(report))
+                    report ->
+                            report.responded() ? String.join("; ", notes(report.statusOrDefault())) : errorText(report))
             .flexible();
 
     private static final long DEFAULT_MILLIS_PER_MEMBER = 2_000;
@@ -138,13 +138,28 @@ public final class StatusCommand extends CallCommand {
         Map<String, List<String>> reporters = new LinkedHashMap<>();
         for (Report report : reports) {
             StatusResponse status = report.statusOrDefault();
-            status.getProblemsList().forEach(problem -> reporters
+            notes(status).forEach(problem -> reporters
                     .computeIfAbsent(problem, first -> new ArrayList<>())
                     .add(status.getName()));
         }
         for (Map.Entry<String, List<String>> note : reporters.entrySet()) {
             context.println((String.join(", ", note.getValue()) + ": " + note.getKey()).replaceAll("\\p{Cc}", "?"));
         }
+    }
+
+    /** A hold is intended, so a member does not report it among its problems, which raise alerts. */
+    static List<String> notes(StatusResponse status) {
+        List<String> notes = new ArrayList<>(status.getProblemsList());
+        FeatureLevelStatus level = status.getFeatureLevel();
+        if (level.getHold() > 0) {
+            notes.add(
+                    level.getCurrent() <= level.getHold()
+                            ? "feature level: held at " + level.getHold() + " of " + level.getSupported()
+                                    + " by cluster.max-feature-level"
+                            : "feature level: already " + level.getCurrent() + ", so cluster.max-feature-level: "
+                                    + level.getHold() + " allows no rollback");
+        }
+        return notes;
     }
 
     private List<Endpoint> endpoints(BlockingClient client) {
@@ -193,7 +208,7 @@ public final class StatusCommand extends CallCommand {
         }
     }
 
-    private static void fields(Json document, StatusResponse status) {
+    static void fields(Json document, StatusResponse status) {
         document.field("name", status.getName())
                 .field("role", RaftRoles.name(status.getRole()))
                 .field("leader", status.getLeader())
@@ -230,6 +245,13 @@ public final class StatusCommand extends CallCommand {
                 .field("mode", status.getTls().getMode())
                 .field("expires_at_ms", status.getTls().getExpiresAtMs())
                 .endObject();
+        if (status.hasFeatureLevel()) {
+            document.object("feature_level")
+                    .field("current", status.getFeatureLevel().getCurrent())
+                    .field("supported", status.getFeatureLevel().getSupported())
+                    .field("hold", status.getFeatureLevel().getHold())
+                    .endObject();
+        }
         document.array("memory");
         status.getMemoryList().forEach(share -> document.object()
                 .field("of", share.getOf())

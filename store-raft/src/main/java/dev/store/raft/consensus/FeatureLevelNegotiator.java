@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * can write that level into its log entries. A feature level is a version of the state machine's behavior, like etcd's
  * cluster version. Once an entry has carried a level, the cluster never returns to a lower one. The leader polls the
  * members until the newest level is in effect.
+ *
+ * <p>An operator holds the level by limiting the level that a member reports. One such member is enough under any leader, and also
+ * while it is down, because a member that does not respond counts as one of the first release.
  */
 final class FeatureLevelNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelNegotiator.class);
@@ -35,14 +38,16 @@ final class FeatureLevelNegotiator {
     private final Leadership leadership;
     private final KeyspaceHolder holder;
     private final RaftPort raft;
+    private final int maxLevel;
     private volatile Finding finding = new Finding(FeatureLevel.FIRST, System.nanoTime());
 
     private record Finding(int level, long atNanos) {}
 
-    FeatureLevelNegotiator(Leadership leadership, KeyspaceHolder holder, RaftPort raft) {
+    FeatureLevelNegotiator(Leadership leadership, KeyspaceHolder holder, RaftPort raft, int maxLevel) {
         this.leadership = leadership;
         this.holder = holder;
         this.raft = raft;
+        this.maxLevel = maxLevel;
     }
 
     /** Sets the feature level of an entry that this leader is about to propose. */
@@ -60,14 +65,14 @@ final class FeatureLevelNegotiator {
         }
     }
 
-    /** Polls the members periodically until the newest feature level is in effect. */
+    /** Polls the members periodically until this member's highest feature level is in effect. */
     void start(ScheduledExecutorService background, Duration interval) {
         background.execute(() -> repeat(background, interval));
     }
 
     private void repeat(ScheduledExecutorService background, Duration interval) {
         try {
-            if (holder.with(Keyspace::featureLevel) >= FeatureLevel.NEWEST) {
+            if (holder.with(Keyspace::featureLevel) >= maxLevel) {
                 return;
             }
             poll();
@@ -95,7 +100,7 @@ final class FeatureLevelNegotiator {
         }
         var unused = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
-                    int level = FeatureLevel.NEWEST;
+                    int level = maxLevel;
                     for (CompletableFuture<Integer> response : responses) {
                         level = Math.min(level, response.join());
                     }

@@ -14,7 +14,6 @@ import dev.store.raft.consensus.membership.VoterStatus;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.read.ReadIndex;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseKeeper;
@@ -60,6 +59,7 @@ final class LocalMember implements MemberCalls {
     private final VoterStatus voters;
     private final Supplier<FollowerStatus> followerStatus;
     private final Supplier<StatusResponse> status;
+    private final int maxFeatureLevel;
 
     LocalMember(Dependencies dependencies) {
         this.proposer = dependencies.proposer();
@@ -75,6 +75,7 @@ final class LocalMember implements MemberCalls {
         this.voters = dependencies.voters();
         this.followerStatus = dependencies.followerStatus();
         this.status = dependencies.status();
+        this.maxFeatureLevel = dependencies.maxFeatureLevel();
     }
 
     /**
@@ -95,7 +96,8 @@ final class LocalMember implements MemberCalls {
             Membership membership,
             VoterStatus voters,
             Supplier<FollowerStatus> followerStatus,
-            Supplier<StatusResponse> status) {}
+            Supplier<StatusResponse> status,
+            int maxFeatureLevel) {}
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command) {
@@ -249,7 +251,7 @@ final class LocalMember implements MemberCalls {
     @Override
     public CompletableFuture<StateHashes> stateHashes() {
         StateHashes.Builder hashes =
-                StateHashes.newBuilder().setLevel(FeatureLevel.NEWEST).setDiskShort(disk.isNearlyFull());
+                StateHashes.newBuilder().setLevel(maxFeatureLevel).setDiskShort(disk.isNearlyFull());
         try {
             for (Keyspace.IndexHash known : holder.with(Keyspace::recentHashes)) {
                 hashes.addHashes(StateHash.newBuilder().setIndex(known.index()).setHash(known.hash()));

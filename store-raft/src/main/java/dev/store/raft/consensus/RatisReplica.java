@@ -112,6 +112,11 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
+    public int maxFeatureLevel() {
+        return core.status().maxFeatureLevel();
+    }
+
+    @Override
     public int featureLevel() {
         return core.holder().with(Keyspace::featureLevel);
     }

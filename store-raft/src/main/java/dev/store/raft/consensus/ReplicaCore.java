@@ -137,7 +137,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
         this.restored = new RestoredCluster(options, dependencies.clock(), () -> holder.with(Keyspace::incarnation)
                 .clusterId());
-        this.levels = new FeatureLevelNegotiator(leadership, holder, raft);
+        this.levels = new FeatureLevelNegotiator(leadership, holder, raft, options.maxFeatureLevel());
         this.proposer = newProposer(name);
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
@@ -213,7 +213,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 membership,
                 voters,
                 () -> FounderRules.response(voters, raft, appenders),
-                this::statusResponse));
+                this::statusResponse,
+                options.maxFeatureLevel()));
     }
 
     private StatusResponse statusResponse() {

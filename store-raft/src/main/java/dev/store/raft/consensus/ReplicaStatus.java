@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.LogFigures;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.ResponseHeader;
@@ -18,6 +19,7 @@ import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.transport.Endpoints;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.Keyspace.KeyspaceStats;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ final class ReplicaStatus {
     private final long memberId;
     private final String self;
     private final String version;
+    private final int maxFeatureLevel;
     private final RaftPort raft;
     private final Leadership leadership;
     private final KeyspaceHolder holder;
@@ -66,6 +69,7 @@ final class ReplicaStatus {
         this.clusterId = MemberIds.cluster(groupId);
         this.memberId = MemberIds.member(self);
         this.version = version;
+        this.maxFeatureLevel = options.maxFeatureLevel();
         this.raft = dependencies.raft();
         this.leadership = dependencies.leadership();
         this.holder = dependencies.holder();
@@ -87,6 +91,10 @@ final class ReplicaStatus {
             SnapshotStore snapshots,
             DiskSpace disk,
             ProgressMonitor progress) {}
+
+    int maxFeatureLevel() {
+        return maxFeatureLevel;
+    }
 
     /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
@@ -151,6 +159,10 @@ final class ReplicaStatus {
                 .addAllProblems(problems(info))
                 .addAllProblems(disk.problems());
         return holder.with(keyspace -> response.setStorage(storage(keyspace, stats))
+                .setFeatureLevel(FeatureLevelStatus.newBuilder()
+                        .setCurrent(keyspace.featureLevel())
+                        .setSupported(FeatureLevel.NEWEST)
+                        .setHold(maxFeatureLevel < FeatureLevel.NEWEST ? maxFeatureLevel : 0))
                 .addAllProblems(clockProblems(keyspace.wallTimeMs(), System.currentTimeMillis()))
                 .setLeases(keyspace.leaseCounts().values().stream()
                         .mapToInt(Long::intValue)

@@ -204,7 +204,8 @@ class FoundingTest {
                 options.timings(),
                 options.storage(),
                 options.batching(),
-                new FoundingPolicy(mode, List.of(witnesses)));
+                new FoundingPolicy(mode, List.of(witnesses)),
+                options.maxFeatureLevel());
     }
 
     private void start(String... names) {

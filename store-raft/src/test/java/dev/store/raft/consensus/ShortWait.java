@@ -32,6 +32,7 @@ enum ShortWait implements UnaryOperator<ReplicaOptions> {
                 new Timings(timings.electionMin(), timings.electionMax(), timings.proposalTimeout(), waits),
                 options.storage(),
                 options.batching(),
-                options.founding());
+                options.founding(),
+                options.maxFeatureLevel());
     }
 }

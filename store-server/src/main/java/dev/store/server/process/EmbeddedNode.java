@@ -6,7 +6,6 @@ import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.RatisIsolation;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.StoreServer;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.process.runtime.LogSetup;
@@ -97,7 +96,7 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Returns whether the newest feature level is active. If not, the leader proposes an empty transaction: a new level takes effect
+     * Returns whether the highest allowed feature level is active. If not, the leader proposes an empty transaction: a new level takes effect
      * with the next log entry, and an idle cluster writes none.
      */
     public synchronized boolean activateFeatures() {
@@ -105,7 +104,7 @@ public final class EmbeddedNode {
         if (running == null) {
             return false;
         }
-        if (running.replica().featureLevel() >= FeatureLevel.NEWEST) {
+        if (running.replica().featureLevel() >= settings.cluster().maxFeatureLevel()) {
             return true;
         }
         if (isLeader() && activation.isDone()) {

@@ -1,6 +1,7 @@
 package dev.store.server.settings;
 
 import dev.store.raft.FoundingPolicy;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
@@ -22,9 +23,10 @@ import java.util.function.Function;
  * @param members the voters of a new cluster; empty for a single-node cluster, or to join an existing one
  * @param join whether to wait to be added to an existing cluster
  * @param founding when a node with an empty data directory may found a cluster
+ * @param maxFeatureLevel the highest feature level that this member agrees to
  */
 public record ClusterSettings(
-        String name, UUID id, List<InitialMember> members, boolean join, FoundingPolicy founding) {
+        String name, UUID id, List<InitialMember> members, boolean join, FoundingPolicy founding, int maxFeatureLevel) {
     static final SettingsSection SECTION = new SettingsSection("cluster");
     private static final Setting<String> NAME = SECTION.setting(
             "name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
@@ -63,6 +65,13 @@ public record ClusterSettings(
             "Client addresses of further nodes that may have the cluster's data, each as host:port. Before it founds"
                     + " a cluster, a node asks them as it asks cluster.members.");
 
+    private static final Setting<Optional<Integer>> MAX_FEATURE_LEVEL = SECTION.setting(
+            "max-feature-level",
+            SettingType.optional(SettingType.number(FeatureLevel.PROXY_POLICIES, FeatureLevel.NEWEST)),
+            "",
+            "Holds the cluster at this feature level, so that an upgrade can be rolled back. Version 0.2.0 has level 6."
+                    + " Use the same value on all members. Empty: the level rises when the last member is upgraded.");
+
     private static final int MAX_WITNESSES = 64;
     private static final int MAX_MEMBERS = 31;
 
@@ -70,9 +79,9 @@ public record ClusterSettings(
         members = List.copyOf(members);
     }
 
-    /** Uses the default for {@code founding}. */
+    /** Uses the defaults for {@code founding} and {@code maxFeatureLevel}. */
     public ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
-        this(name, id, members, join, FoundingPolicy.DEFAULT);
+        this(name, id, members, join, FoundingPolicy.DEFAULT, FeatureLevel.NEWEST);
     }
 
     ClusterSettings(SettingValues values) {
@@ -83,7 +92,8 @@ public record ClusterSettings(
                 values.get(JOIN),
                 new FoundingPolicy(
                         FoundingPolicy.Mode.valueOf(values.get(FOUNDING).toUpperCase(Locale.ROOT)),
-                        values.get(WITNESSES).stream().map(Endpoint::toString).toList()));
+                        values.get(WITNESSES).stream().map(Endpoint::toString).toList()),
+                values.get(MAX_FEATURE_LEVEL).orElse(FeatureLevel.NEWEST));
         int witnesses = founding.witnesses().size();
         values.check(witnesses <= MAX_WITNESSES, WITNESSES, witnesses, "at most " + MAX_WITNESSES);
         values.check(members.size() <= MAX_MEMBERS, MEMBERS, members.size(), "at most " + MAX_MEMBERS);

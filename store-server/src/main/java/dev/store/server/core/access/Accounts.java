@@ -3,6 +3,8 @@ package dev.store.server.core.access;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnResult;
@@ -13,6 +15,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.read.Reads;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
@@ -44,11 +47,13 @@ public final class Accounts {
     private final Logins logins;
     private final SharedLogins sharedLogins;
     private final LoginRenewal renewal;
+    private final FeatureLevelCheck newActions;
 
     public Accounts(Replica replica, Reads reads, Records records) {
         this.replica = replica;
         this.reads = reads;
         this.records = records;
+        this.newActions = new FeatureLevelCheck(replica, records, FeatureLevel.PRODUCTION_CONFIG);
         this.logins = new Logins(this, replica);
         this.sharedLogins = new SharedLogins(logins, replica, System::currentTimeMillis);
         this.renewal = new LoginRenewal(this, replica, System::currentTimeMillis);
@@ -72,6 +77,19 @@ public final class Accounts {
     /** Keeps those tokens valid while they are in use. */
     public LoginRenewal renewal() {
         return renewal;
+    }
+
+    /** Changes a role, unless some members do not know an added action. They would refuse every further change of the role. */
+    public CompletableFuture<AccountChangeResult> changeRole(Caller caller, RoleChange change, List<Grant> added) {
+        boolean known = added.stream()
+                .flatMap(grant -> grant.getActionsValueList().stream())
+                .allMatch(action -> action <= AccessAction.ACCESS_ACTION_MANAGE_VALUE);
+        return known
+                ? change(caller, change)
+                : newActions
+                        .isReached()
+                        .thenRun(() -> newActions.require("the actions reveal, approve and override"))
+                        .thenCompose(new ContextPropagator().wrap(supported -> change(caller, change)));
     }
 
     /** Runs a linearizable read of users, roles and tokens. */

@@ -5,6 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ public final class FeatureLevelCheck {
 
     /** Completes with whether the level is in effect; fails if the cluster cannot commit an entry. */
     public CompletableFuture<Boolean> isReached() {
-        return replica.featureLevel() >= level ? CompletableFuture.completedFuture(true) : shared();
+        return isKnownReached() || isHeld() ? CompletableFuture.completedFuture(isKnownReached()) : shared();
     }
 
     /** Whether this member has seen the level take effect. Call it after {@link #isReached} has completed. */
@@ -51,16 +52,32 @@ public final class FeatureLevelCheck {
     }
 
     /**
-     * Throws {@code NOT_READY} unless this member has seen the level take effect. Call it after {@link #isReached} has completed.
+     * Throws unless this member has seen the level take effect. Call it after {@link #isReached} has completed. Clients retry
+     * the error, unless this member holds the level, which can last for days.
      *
      * @param feature describes the part of the request that needs the level
      */
     public void require(String feature) {
-        if (replica.featureLevel() < level) {
-            throw new StoreException(
-                    ErrorCode.NOT_READY,
-                    "some members do not support " + feature + "; finish the upgrade (see \"store status\")");
+        if (isKnownReached()) {
+            return;
         }
+        if (isHeld()) {
+            throw new StoreException(
+                    ErrorCode.UNIMPLEMENTED,
+                    "cannot use " + feature + ": cluster.max-feature-level holds the feature level at "
+                            + replica.maxFeatureLevel() + " (expected: at least " + level
+                            + "); remove that setting from all members once you no longer need to roll back",
+                    Map.of("setting", "cluster.max-feature-level"),
+                    null);
+        }
+        throw new StoreException(
+                ErrorCode.NOT_READY,
+                "some members do not support " + feature + "; finish the upgrade (see \"store status\"),"
+                        + " and remove any hold by cluster.max-feature-level");
+    }
+
+    private boolean isHeld() {
+        return replica.maxFeatureLevel() < level;
     }
 
     private synchronized CompletableFuture<Boolean> shared() {

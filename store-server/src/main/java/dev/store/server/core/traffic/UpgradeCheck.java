@@ -19,7 +19,7 @@ public final class UpgradeCheck {
         level = new FeatureLevelCheck(replica, records, FeatureLevel.APPLICATIONS);
     }
 
-    /** Throws {@code NOT_READY} if some members cannot read a document. */
+    /** Throws if some members cannot read a document. */
     public void require(PolicyDocument document) {
         for (String feature : document.newFeatures()) {
             FeatureLevelCheck check = Objects.requireNonNull(level);

@@ -141,7 +141,8 @@ public final class RatisStarter implements ReplicaStarter {
                                 : settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes()),
                 ReplicaOptions.Batching.DEFAULT,
-                settings.cluster().founding());
+                settings.cluster().founding(),
+                settings.cluster().maxFeatureLevel());
     }
 
     private static List<PeerAddress> initialMembers(ServerSettings settings, PeerAddress self) {

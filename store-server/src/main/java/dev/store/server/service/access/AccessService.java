@@ -250,10 +250,11 @@ final class AccessService implements BindableService {
     private CompletableFuture<ChangeRoleResponse> changeRole(Caller caller, ChangeRoleRequest request) {
         RoleChange change = RoleChange.of(
                 request.getName(), request.getCreate(), request.getAddGrantsList(), request.getRemoveGrantsList());
-        return accounts.change(caller, change).thenApply(changed -> ChangeRoleResponse.newBuilder()
-                .setHeader(headers.at(changed.revision()))
-                .setRole(AccountProtos.role(changed.account(AccessRoleRecord.parser())))
-                .build());
+        return accounts.changeRole(caller, change, request.getAddGrantsList())
+                .thenApply(changed -> ChangeRoleResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .setRole(AccountProtos.role(changed.account(AccessRoleRecord.parser())))
+                        .build());
     }
 
     private CompletableFuture<DeleteRoleResponse> deleteRole(Caller caller, DeleteRoleRequest request) {
