@@ -11,6 +11,8 @@ import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
 import dev.store.api.v1.DescribeLockRequest;
 import dev.store.api.v1.DescribeLockResponse;
+import dev.store.api.v1.DiagnoseRequest;
+import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.ForgetServiceResponse;
 import dev.store.api.v1.GetRequest;
@@ -135,6 +137,10 @@ public final class Methods {
 
     public static Method<StatusRequest, StatusResponse> status() {
         return read("/store.v1.Maintenance/Status", StatusResponse.parser());
+    }
+
+    public static Method<DiagnoseRequest, DiagnoseResponse> diagnose() {
+        return read("/store.v1.Maintenance/Diagnose", DiagnoseResponse.parser());
     }
 
     public static Method<HashRequest, HashResponse> hash() {

@@ -44,6 +44,6 @@ class MethodsTest {
                     .isEqualTo(response.getClass());
             paths.add(method.path());
         }
-        assertThat(paths).hasSize(27).doesNotHaveDuplicates();
+        assertThat(paths).hasSize(28).doesNotHaveDuplicates();
     }
 }

@@ -5,6 +5,7 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.server.StoreServer;
+import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.tls.TlsException;
 import dev.store.server.process.runtime.DeserializationFilter;
 import dev.store.server.process.runtime.DirectMemoryWatchdog;
@@ -15,6 +16,7 @@ import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.process.runtime.YoungGeneration;
 import dev.store.server.settings.Adapter;
 import dev.store.server.settings.EffectiveSettings;
+import dev.store.server.settings.RedactedSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
 import java.io.IOException;
@@ -32,6 +34,7 @@ public final class NodeProcess implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
     private final ServerSettings settings;
+    private final ServerModule settingsReport;
     private final Duration timeout;
     /** Null until the node has started. Guarded by this. */
     private @Nullable StoreServer server;
@@ -39,8 +42,10 @@ public final class NodeProcess implements FatalHandler {
     /** Guarded by this. */
     private @Nullable Thread warmUp;
 
-    private NodeProcess(ServerSettings settings) {
-        this.settings = settings;
+    private NodeProcess(EffectiveSettings effective) {
+        this.settings = effective.settings();
+        this.settingsReport =
+                (context, ports) -> context.statusReporter().reportSettings(RedactedSettings.of(effective));
         this.timeout = settings.node().shutdownTimeout();
     }
 
@@ -80,7 +85,7 @@ public final class NodeProcess implements FatalHandler {
             settings.zookeeper().listen().ifPresent(listen -> PortCheck.check("zookeeper.listen", listen));
         }
         DataDirectoryCheck.check(settings.node().data());
-        NodeProcess process = new NodeProcess(settings);
+        NodeProcess process = new NodeProcess(effective);
         process.open();
         Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));
         Thread keepAlive = new Thread(NodeProcess::watchMemory, "store-main");
@@ -189,12 +194,12 @@ public final class NodeProcess implements FatalHandler {
     /** A start that fails on damaged files leaves a report, with which the next start repairs the member. */
     private StoreServer startServer() throws IOException {
         try {
-            return StoreServer.start(settings, this);
+            return StoreServer.start(settings, this, List.of(settingsReport));
         } catch (StartFailure e) {
             if (!new DamagedFiles(settings.node().data()).hasReport()) {
                 throw e;
             }
-            return StoreServer.start(settings, this);
+            return StoreServer.start(settings, this, List.of(settingsReport));
         }
     }
 

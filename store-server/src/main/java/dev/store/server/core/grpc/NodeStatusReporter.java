@@ -8,9 +8,11 @@ import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.tls.NodeTls;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ public final class NodeStatusReporter {
     private final @Nullable NodeTls tls;
     private volatile Function<Caller, CompletableFuture<List<String>>> dataProblems =
             caller -> CompletableFuture.completedFuture(List.of());
+    private volatile Predicate<Caller> showsAllDataProblems = caller -> false;
+    private volatile Map<String, String> settings = Map.of();
 
     /**
      * Creates the reporter.
@@ -75,8 +79,15 @@ public final class NodeStatusReporter {
     }
 
     /** Sets the source of the problems that name stored data, and therefore depend on what the caller may read. */
-    public void reportDataProblems(Function<Caller, CompletableFuture<List<String>>> source) {
+    public void reportDataProblems(
+            Function<Caller, CompletableFuture<List<String>>> source, Predicate<Caller> isComplete) {
         dataProblems = source;
+        showsAllDataProblems = isComplete;
+    }
+
+    /** Whether a status without such problems tells this caller that there are none. */
+    public boolean showsAllDataProblems(Caller caller) {
+        return showsAllDataProblems.test(caller);
     }
 
     /** Adds those problems to a status. */
@@ -84,5 +95,14 @@ public final class NodeStatusReporter {
         return dataProblems
                 .apply(caller)
                 .thenApply(found -> status.toBuilder().addAllProblems(found).build());
+    }
+
+    /** Sets the settings that diagnostics show. They must have no credentials. */
+    public void reportSettings(Map<String, String> redacted) {
+        settings = redacted;
+    }
+
+    public Map<String, String> settings() {
+        return settings;
     }
 }

@@ -109,7 +109,8 @@ public final class ConfigModule implements ServerModule {
     private void serve(ServerContext serverContext, Ports ports, ConfigContext context, KeyManager manager) {
         ResponseHeaders headers = serverContext.headers();
         Records records = serverContext.records();
-        serverContext.statusReporter().reportDataProblems(new StoredContentCheck(context, rules)::problems);
+        StoredContentCheck stored = new StoredContentCheck(context, rules);
+        serverContext.statusReporter().reportDataProblems(stored::problems, stored::isComplete);
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
                 serverContext.replica(),
                 records,

@@ -41,7 +41,8 @@ public final class MaintenanceModule implements ServerModule {
                         context.headers(),
                         context.statusReporter(),
                         context.snapshots(),
-                        clusterStatus));
+                        clusterStatus,
+                        new Diagnostics(context)));
     }
 
     @Override

@@ -41,6 +41,7 @@ public final class MaintenanceService implements BindableService {
     private final NodeStatusReporter metrics;
     private final SnapshotStreams snapshots;
     private final ClusterStatusReport clusterStatus;
+    private final Diagnostics diagnostics;
 
     MaintenanceService(
             Replica replica,
@@ -48,13 +49,15 @@ public final class MaintenanceService implements BindableService {
             ResponseHeaders headers,
             NodeStatusReporter metrics,
             SnapshotStreams snapshots,
-            ClusterStatusReport clusterStatus) {
+            ClusterStatusReport clusterStatus,
+            Diagnostics diagnostics) {
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
         this.metrics = metrics;
         this.snapshots = snapshots;
         this.clusterStatus = clusterStatus;
+        this.diagnostics = diagnostics;
     }
 
     @Override
@@ -65,6 +68,10 @@ public final class MaintenanceService implements BindableService {
                         MaintenanceGrpc.getClusterStatusMethod(),
                         MethodPermission.reads(MaintenanceService::checkClusterStatus),
                         (caller, request) -> clusterStatus.collect(request))
+                .unary(
+                        MaintenanceGrpc.getDiagnoseMethod(),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        diagnostics::collect)
                 .unary(
                         MaintenanceGrpc.getHashMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),

@@ -2,10 +2,13 @@ package dev.store.e2e.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.harness.Await;
 import dev.store.harness.Distribution;
 import dev.store.harness.StoreCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +87,46 @@ class SecureClusterIT {
                 .contains("elected");
 
         SecuredScrape.check(store, directory, port);
+        checkDoctor();
+    }
+
+    /** Stops two of the members. */
+    private void checkDoctor() throws IOException {
+        assertThat(assertExitCode(1, "STORE_CONFIG=$PWD/bob.yaml bin/store doctor --timeout 1m"))
+                .contains(
+                        "certificates: ok",
+                        "disk: unchecked",
+                        "settings: unchecked",
+                        "stored-data: unchecked",
+                        "`read` on the cluster");
+
+        assertExitCode(
+                0,
+                "bin/store put PLANTED PLANTED --timeout 1m && bin/store config publish app/db PLANTED --secret --timeout 1m");
+        // The URLs lead to the cluster's own port, which refuses them.
+        String url = "http://PLANTED:PLANTED@127.0.0.1:" + port + "/PLANTED";
+        Files.writeString(
+                directory.resolve("cluster/node1/store.yaml"),
+                "tracing:\n  endpoint: " + url + "\naccess:\n  jwt-issuer: " + url
+                        + "\n  jwt-audience: store\n  jwt-keys: " + url + "?token=PLANTED\n",
+                StandardOpenOption.APPEND);
+        assertExitCode(0, "bin/store cluster restart 1 --wait 3m && bin/store cluster kill 3");
+        assertThat(store.shell("bin/store doctor --bundle bundle.json --timeout 1m")
+                        .output())
+                .contains("failure-tolerance: critical", "node3: not checked", "tracing.endpoint differs");
+        String bundle = Files.readString(directory.resolve("bundle.json"));
+        assertThat(bundle)
+                .contains("store-timer", "raft.election-timeout-min", "cannot be loaded from")
+                .doesNotContain("PLANTED", "correct horse", "PRIVATE KEY");
+        assertThat(assertExitCode(5, "bin/store doctor --bundle bundle.json")).contains("already exists");
+
+        assertExitCode(0, "bin/store cluster kill 2");
+        Await.until(
+                Await.TIMEOUT,
+                "the loss of the leader",
+                () -> store.shell("bin/store status --timeout 1m").exitCode() == 3);
+        assertThat(assertExitCode(3, "bin/store doctor -o json --timeout 1m"))
+                .contains("the cluster has no leader", "available voters: 1 of 3", "backup.target is not set");
     }
 
     @Test

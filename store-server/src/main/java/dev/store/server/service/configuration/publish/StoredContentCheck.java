@@ -91,6 +91,16 @@ public final class StoredContentCheck {
                         .toList()));
     }
 
+    /** Whether the check has finished, and the caller may read every entry that it covers. */
+    public boolean isComplete(Caller caller) {
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        CompletableFuture<?> check = refusals();
+        return check.isDone()
+                && !check.isCompletedExceptionally()
+                && versionsInUse().stream()
+                        .allMatch(version -> permissions.allows(ConfigPermissions.readPermission(version.name)));
+    }
+
     private static List<String> shortened(List<String> all) {
         String rest = (all.size() - MAX_LISTED) + " more policies or gateways would be refused now";
         return all.size() <= MAX_LISTED

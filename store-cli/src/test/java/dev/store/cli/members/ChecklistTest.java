@@ -1,0 +1,138 @@
+package dev.store.cli.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.DiagnoseResponse;
+import dev.store.api.v1.Member;
+import dev.store.api.v1.MemberRole;
+import dev.store.api.v1.StatusResponse;
+import dev.store.api.v1.TlsFigures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the findings of {@code store doctor} on a healthy cluster in which each test changes the member n1. */
+class ChecklistTest {
+    private final StatusResponse.Builder status = healthyStatus();
+    private final DiagnoseResponse.Builder details = healthyDetails();
+    private final List<DoctorCheck> skipped = new ArrayList<>();
+    private final DoctorReport report = new DoctorReport(skipped);
+
+    private static StatusResponse.Builder healthyStatus() {
+        return StatusResponse.newBuilder()
+                .setName("n1")
+                .setLeader("n2")
+                .setTls(TlsFigures.newBuilder().setMode("require"));
+    }
+
+    private static DiagnoseResponse.Builder healthyDetails() {
+        return DiagnoseResponse.newBuilder()
+                .putSettings("backup.target", "/backups")
+                .putSettings("raft.listen", "host:1")
+                .addAllSyncCounts(List.of(0L, 0L, 0L, 0L, 99L, 1L))
+                .setMaxHeapBytes(1L << 30)
+                .setMachineMemoryBytes(2L << 30)
+                .setAccessMode(AccessMode.ACCESS_MODE_ENFORCE)
+                .setStoredDataChecked(true);
+    }
+
+    private ClusterProbe cluster() {
+        List<MemberProbe> probes = List.of(
+                new MemberProbe("n1", status.build(), details.build(), null, 0, 0),
+                new MemberProbe(
+                        "n2",
+                        healthyStatus().setRole(MemberRole.MEMBER_ROLE_LEADER).build(),
+                        healthyDetails().build(),
+                        null,
+                        0,
+                        0),
+                new MemberProbe("n3", healthyStatus().build(), healthyDetails().build(), null, 0, 0));
+        return new ClusterProbe(
+                probes.stream()
+                        .map(probe -> Member.newBuilder()
+                                .setName(probe.name())
+                                .setRaftEndpoint(probe.name() + ":1")
+                                .setReachable(true)
+                                .build())
+                        .toList(),
+                probes);
+    }
+
+    private String check() {
+        new Checklist(cluster(), report).run();
+        return String.join("\n", report.lines());
+    }
+
+    @Test
+    void aHealthyClusterPassesWithItsOwnAddressesAndASkippedCheck() {
+        details.putSettings("raft.listen", "other:1");
+        status.clearTls();
+        skipped.add(DoctorCheck.CERTIFICATES);
+
+        assertThat(check()).contains("certificates: skipped");
+        assertThat(report.passed()).isTrue();
+    }
+
+    @Test
+    void eachDeviationIsFound() {
+        details.setSyncCounts(5, 2)
+                .setNowMs(-5_000)
+                .putSettings("backup.target", "")
+                .setMaxHeapBytes(1L << 29)
+                .setMachineMemoryBytes(1L << 30)
+                .setAccessMode(AccessMode.ACCESS_MODE_OBSERVE);
+        status.clearTls()
+                .setVersion("9")
+                .getFeatureLevelBuilder()
+                .setCurrent(10)
+                .setHold(6);
+
+        assertThat(check())
+                .contains(
+                        "n1: 2 of 101 syncs",
+                        "n1: the clock is 5 s behind",
+                        "n1: backup.target is not set",
+                        "backup.target differs: (empty) on n1; /backups on n2, n3",
+                        "n1: the heap is",
+                        "n1: the machine or container has",
+                        "not enforced",
+                        "without TLS",
+                        "the version differs",
+                        "allows no rollback");
+        assertThat(report.passed()).isFalse();
+    }
+
+    @Test
+    void anIdleDiskIsNotOk() {
+        details.clearSyncCounts();
+
+        assertThat(check()).contains("disk: unchecked");
+        assertThat(report.passed()).isFalse();
+    }
+
+    @Test
+    void notesAreFiledUnderTheirChecksAsText() {
+        status.addProblems("backup: too old").addProblems("unheard of\033[2J");
+
+        assertThat(check())
+                .contains("backups: warning\n  n1: backup: too old", "health: warning\n  n1: unheard of?[2J");
+    }
+
+    @Test
+    void aBundleDropsWhatNotesQuote(@TempDir Path directory) throws IOException {
+        status.addProblems("traffic/shop would be refused now: host MARK")
+                .addProblems("backup: cannot reach https://a:MARK MARK@host:\nMARK");
+        assertThat(check()).contains("stored-data: warning", "MARK");
+
+        DiagnosticsBundle.write(directory.resolve("bundle"), cluster(), report);
+
+        assertThat(directory.resolve("bundle"))
+                .content()
+                .contains("traffic/shop")
+                .doesNotContain("MARK");
+    }
+}
