@@ -219,6 +219,11 @@ public final class Node implements AutoCloseable {
         settings.put(key, value);
     }
 
+    /** Removes a setting from store.yaml at the next start. */
+    public void unset(String key) {
+        settings.remove(key);
+    }
+
     /** The value of a setting in store.yaml, or an empty string if it is not set. */
     public String setting(String key) {
         return settings.getOrDefault(key, "");

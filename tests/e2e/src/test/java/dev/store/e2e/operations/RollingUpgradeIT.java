@@ -46,6 +46,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_800)
 class RollingUpgradeIT {
     private static final int ROUNDS_PER_STEP = 5;
+    private static final String HOLD = "cluster.max-feature-level";
+    private static final int PREVIOUS_LEVEL = 6;
 
     private final Path previous = PeerProcess.directory("store-release").resolve("lib");
     private final Path current = Distribution.find().lib();
@@ -60,7 +62,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void oneMemberIsUpgradedAndRolledBackAndThenAllAreUpgraded() throws Exception {
+    void allMembersAreUpgradedWithAHoldAndRolledBackAndUpgradedForGood() throws Exception {
         cluster.nodes().forEach(node -> node.useJars(previous));
         cluster.nodes().forEach(Node::start);
         awaitReady();
@@ -110,23 +112,76 @@ class RollingUpgradeIT {
     private void upgrade(PeerProcess load) throws Exception {
         awaitProgress(load);
         Node first = cluster.followers().get(0);
-        for (Path jars : List.of(current, previous)) {
-            restart(first, jars, load);
-            lead(first);
-            awaitProgress(load);
-            awaitSnapshot(first);
-            StoreCommand.Result status = cluster.command(cluster.directory()).run("status");
-            assertThat(status.output()).contains("n1", "n2", "n3");
-        }
-        cluster.nodes().stream().filter(node -> node != first).forEach(node -> restart(node, current, load));
+        List<Node> others =
+                cluster.nodes().stream().filter(node -> node != first).toList();
+        upgradeWithHold(first, load);
+        leadAndSnapshot(first, load);
+        assertThat(store("doctor")).contains("the version differs", "version is too old", "settings: unchecked");
+        upgradeWithHold(others.get(0), load);
+
+        // The last member loses its disk, and its replacement lacks the setting. The others hold the level even under
+        // its leadership.
+        Node replaced = others.get(1);
+        assertThat(replaced.terminate(Await.TIMEOUT)).isZero();
+        replaced.wipe();
+        start(replaced, current, load);
+        leadAndSnapshot(replaced, load);
+        requireHold(first);
+        cluster.nodes().forEach(this::awaitSnapshot);
+
+        rollBack(first, load);
+        leadAndSnapshot(first, load);
+        others.forEach(node -> rollBack(node, load));
+
+        upgradeWithHold(first, load);
+        others.forEach(node -> restart(node, current, load));
+        assertThat(first.client().awaitStatus().getFeatureLevel().getCurrent()).isEqualTo(PREVIOUS_LEVEL);
+        first.unset(HOLD);
         restart(first, current, load);
         String raised = "feature level: " + newestFeatureLevel() + ", supported by all 3 members";
         await(raised, () -> logs().contains(raised));
         awaitProgress(load);
     }
 
+    private void upgradeWithHold(Node node, PeerProcess load) {
+        node.set(HOLD, Integer.toString(PREVIOUS_LEVEL));
+        restart(node, current, load);
+    }
+
+    private void rollBack(Node node, PeerProcess load) {
+        node.unset(HOLD);
+        restart(node, previous, load);
+    }
+
+    private void leadAndSnapshot(Node node, PeerProcess load) {
+        lead(node);
+        awaitProgress(load);
+        awaitSnapshot(node);
+        assertThat(store("status")).contains("n1", "n2", "n3", "feature level: held at " + PREVIOUS_LEVEL);
+    }
+
+    private void requireHold(Node holder) {
+        assertThat(store("doctor")).contains("feature level: held at", HOLD + " differs");
+        store("role add reviewers");
+        for (String line : List.of(
+                "config publish app/held a=b --type ini", "role grant reviewers approve --kind configuration")) {
+            assertThat(store(line + " --endpoints " + holder.clientEndpoint()))
+                    .contains(HOLD + " holds the feature level");
+        }
+    }
+
+    private String store(String line) {
+        return cluster.command(cluster.directory())
+                .run((line + " --timeout 1m").split(" ", -1))
+                .output();
+    }
+
     private void restart(Node node, Path jars, PeerProcess load) {
         assertThat(node.terminate(Await.TIMEOUT)).as(node.logTail(20)).isZero();
+        start(node, jars, load);
+    }
+
+    private void start(Node node, Path jars, PeerProcess load) {
         node.useJars(jars);
         node.start();
         awaitReady();
