@@ -23,6 +23,7 @@ const _ = grpc.SupportPackageIsVersion7
 const (
 	Maintenance_Status_FullMethodName        = "/store.v1.Maintenance/Status"
 	Maintenance_ClusterStatus_FullMethodName = "/store.v1.Maintenance/ClusterStatus"
+	Maintenance_Diagnose_FullMethodName      = "/store.v1.Maintenance/Diagnose"
 	Maintenance_Hash_FullMethodName          = "/store.v1.Maintenance/Hash"
 	Maintenance_Snapshot_FullMethodName      = "/store.v1.Maintenance/Snapshot"
 )
@@ -36,6 +37,9 @@ type MaintenanceClient interface {
 	// Returns the status of every member, and optionally its recent request rates and latencies. Each member has 2 s to
 	// respond. It needs no leader.
 	ClusterStatus(ctx context.Context, in *ClusterStatusRequest, opts ...grpc.CallOption) (*ClusterStatusResponse, error)
+	// Returns what `store doctor` needs beyond the status, about the member that receives the request. It needs READ on
+	// CLUSTER, and no leader. The response has no stored values and no credentials.
+	Diagnose(ctx context.Context, in *DiagnoseRequest, opts ...grpc.CallOption) (*DiagnoseResponse, error)
 	// Returns a hash of all entries at a revision. It is equal on all members that have reached that revision.
 	Hash(ctx context.Context, in *HashRequest, opts ...grpc.CallOption) (*HashResponse, error)
 	// Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it.
@@ -62,6 +66,15 @@ func (c *maintenanceClient) Status(ctx context.Context, in *StatusRequest, opts 
 func (c *maintenanceClient) ClusterStatus(ctx context.Context, in *ClusterStatusRequest, opts ...grpc.CallOption) (*ClusterStatusResponse, error) {
 	out := new(ClusterStatusResponse)
 	err := c.cc.Invoke(ctx, Maintenance_ClusterStatus_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *maintenanceClient) Diagnose(ctx context.Context, in *DiagnoseRequest, opts ...grpc.CallOption) (*DiagnoseResponse, error) {
+	out := new(DiagnoseResponse)
+	err := c.cc.Invoke(ctx, Maintenance_Diagnose_FullMethodName, in, out, opts...)
 	if err != nil {
 		return nil, err
 	}
@@ -118,6 +131,9 @@ type MaintenanceServer interface {
 	// Returns the status of every member, and optionally its recent request rates and latencies. Each member has 2 s to
 	// respond. It needs no leader.
 	ClusterStatus(context.Context, *ClusterStatusRequest) (*ClusterStatusResponse, error)
+	// Returns what `store doctor` needs beyond the status, about the member that receives the request. It needs READ on
+	// CLUSTER, and no leader. The response has no stored values and no credentials.
+	Diagnose(context.Context, *DiagnoseRequest) (*DiagnoseResponse, error)
 	// Returns a hash of all entries at a revision. It is equal on all members that have reached that revision.
 	Hash(context.Context, *HashRequest) (*HashResponse, error)
 	// Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it.
@@ -134,6 +150,9 @@ func (UnimplementedMaintenanceServer) Status(context.Context, *StatusRequest) (*
 }
 func (UnimplementedMaintenanceServer) ClusterStatus(context.Context, *ClusterStatusRequest) (*ClusterStatusResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ClusterStatus not implemented")
+}
+func (UnimplementedMaintenanceServer) Diagnose(context.Context, *DiagnoseRequest) (*DiagnoseResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method Diagnose not implemented")
 }
 func (UnimplementedMaintenanceServer) Hash(context.Context, *HashRequest) (*HashResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Hash not implemented")
@@ -186,6 +205,24 @@ func _Maintenance_ClusterStatus_Handler(srv interface{}, ctx context.Context, de
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(MaintenanceServer).ClusterStatus(ctx, req.(*ClusterStatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Maintenance_Diagnose_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DiagnoseRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MaintenanceServer).Diagnose(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Maintenance_Diagnose_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MaintenanceServer).Diagnose(ctx, req.(*DiagnoseRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -243,6 +280,10 @@ var Maintenance_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ClusterStatus",
 			Handler:    _Maintenance_ClusterStatus_Handler,
+		},
+		{
+			MethodName: "Diagnose",
+			Handler:    _Maintenance_Diagnose_Handler,
 		},
 		{
 			MethodName: "Hash",

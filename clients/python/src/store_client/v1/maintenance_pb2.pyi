@@ -7,6 +7,7 @@ import collections.abc
 import google.protobuf.descriptor
 import google.protobuf.internal.containers
 import google.protobuf.message
+import store_client.v1.access_pb2
 import store_client.v1.cluster_pb2
 import store_client.v1.common_pb2
 import sys
@@ -48,6 +49,7 @@ class StatusResponse(google.protobuf.message.Message):
     TLS_FIELD_NUMBER: builtins.int
     MEMBERS_BEING_REPLACED_FIELD_NUMBER: builtins.int
     COMMIT_FIELD_NUMBER: builtins.int
+    FEATURE_LEVEL_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     name: builtins.str
@@ -85,6 +87,9 @@ class StatusResponse(google.protobuf.message.Message):
         """Names of the members that are being replaced. Only the leader reports them."""
     commit: builtins.str
     """Abbreviated git commit of the program, or "unknown" if it was built without a repository. Empty before version 0.2.0."""
+    @property
+    def feature_level(self) -> global___FeatureLevelStatus:
+        """Not set before version 0.3.0."""
     def __init__(
         self,
         *,
@@ -104,11 +109,126 @@ class StatusResponse(google.protobuf.message.Message):
         tls: global___TlsFigures | None = ...,
         members_being_replaced: collections.abc.Iterable[builtins.str] | None = ...,
         commit: builtins.str = ...,
+        feature_level: global___FeatureLevelStatus | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "log", b"log", "storage", b"storage", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "group_id", b"group_id", "header", b"header", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "version", b"version", "watches", b"watches"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["feature_level", b"feature_level", "header", b"header", "log", b"log", "storage", b"storage", "tls", b"tls"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "feature_level", b"feature_level", "group_id", b"group_id", "header", b"header", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "version", b"version", "watches", b"watches"]) -> None: ...
 
 global___StatusResponse = StatusResponse
+
+@typing_extensions.final
+class FeatureLevelStatus(google.protobuf.message.Message):
+    """The feature level is the version of the rules by which members apply log entries."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    CURRENT_FIELD_NUMBER: builtins.int
+    SUPPORTED_FIELD_NUMBER: builtins.int
+    HOLD_FIELD_NUMBER: builtins.int
+    current: builtins.int
+    """The level in effect. It never falls."""
+    supported: builtins.int
+    """The highest level of the member's version."""
+    hold: builtins.int
+    """The member's setting cluster.max-feature-level, if it is below `supported`; otherwise 0."""
+    def __init__(
+        self,
+        *,
+        current: builtins.int = ...,
+        supported: builtins.int = ...,
+        hold: builtins.int = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["current", b"current", "hold", b"hold", "supported", b"supported"]) -> None: ...
+
+global___FeatureLevelStatus = FeatureLevelStatus
+
+@typing_extensions.final
+class DiagnoseRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    THREADS_FIELD_NUMBER: builtins.int
+    threads: builtins.bool
+    """Whether to include a thread dump."""
+    def __init__(
+        self,
+        *,
+        threads: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["threads", b"threads"]) -> None: ...
+
+global___DiagnoseRequest = DiagnoseRequest
+
+@typing_extensions.final
+class DiagnoseResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    @typing_extensions.final
+    class SettingsEntry(google.protobuf.message.Message):
+        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+        KEY_FIELD_NUMBER: builtins.int
+        VALUE_FIELD_NUMBER: builtins.int
+        key: builtins.str
+        value: builtins.str
+        def __init__(
+            self,
+            *,
+            key: builtins.str = ...,
+            value: builtins.str = ...,
+        ) -> None: ...
+        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+
+    HEADER_FIELD_NUMBER: builtins.int
+    NOW_MS_FIELD_NUMBER: builtins.int
+    SETTINGS_FIELD_NUMBER: builtins.int
+    SYNC_COUNTS_FIELD_NUMBER: builtins.int
+    MAX_HEAP_BYTES_FIELD_NUMBER: builtins.int
+    MACHINE_MEMORY_BYTES_FIELD_NUMBER: builtins.int
+    PLATFORM_FIELD_NUMBER: builtins.int
+    ACCESS_MODE_FIELD_NUMBER: builtins.int
+    STORED_DATA_CHECKED_FIELD_NUMBER: builtins.int
+    THREADS_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    now_ms: builtins.int
+    """The member's clock, in ms since 1970."""
+    @property
+    def settings(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
+        """The effective settings by name; empty for an embedded node. A setting that names a credential is "(set)" or empty.
+        A URL has only its scheme, its host and a checksum of its path.
+        """
+    @property
+    def sync_counts(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.int]:
+        """A histogram of the log's syncs since the start. Bucket i ends at 2^i ms, and the last one has no end."""
+    max_heap_bytes: builtins.int
+    machine_memory_bytes: builtins.int
+    """The memory of the machine or container; 0 if unknown."""
+    platform: builtins.str
+    """The Java version, the operating system and the number of processors."""
+    access_mode: store_client.v1.access_pb2.AccessMode.ValueType
+    stored_data_checked: builtins.bool
+    """Whether the member has checked all stored policies and gateways, and its status shows this caller all results."""
+    @property
+    def threads(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The name, state and top 30 stack frames of up to 300 threads."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        now_ms: builtins.int = ...,
+        settings: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
+        sync_counts: collections.abc.Iterable[builtins.int] | None = ...,
+        max_heap_bytes: builtins.int = ...,
+        machine_memory_bytes: builtins.int = ...,
+        platform: builtins.str = ...,
+        access_mode: store_client.v1.access_pb2.AccessMode.ValueType = ...,
+        stored_data_checked: builtins.bool = ...,
+        threads: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["access_mode", b"access_mode", "header", b"header", "machine_memory_bytes", b"machine_memory_bytes", "max_heap_bytes", b"max_heap_bytes", "now_ms", b"now_ms", "platform", b"platform", "settings", b"settings", "stored_data_checked", b"stored_data_checked", "sync_counts", b"sync_counts", "threads", b"threads"]) -> None: ...
+
+global___DiagnoseResponse = DiagnoseResponse
 
 @typing_extensions.final
 class ClusterStatusRequest(google.protobuf.message.Message):

@@ -24,6 +24,11 @@ class MaintenanceStub(object):
                 request_serializer=store_dot_v1_dot_maintenance__pb2.ClusterStatusRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_maintenance__pb2.ClusterStatusResponse.FromString,
                 )
+        self.Diagnose = channel.unary_unary(
+                '/store.v1.Maintenance/Diagnose',
+                request_serializer=store_dot_v1_dot_maintenance__pb2.DiagnoseRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_maintenance__pb2.DiagnoseResponse.FromString,
+                )
         self.Hash = channel.unary_unary(
                 '/store.v1.Maintenance/Hash',
                 request_serializer=store_dot_v1_dot_maintenance__pb2.HashRequest.SerializeToString,
@@ -49,6 +54,14 @@ class MaintenanceServicer(object):
     def ClusterStatus(self, request, context):
         """Returns the status of every member, and optionally its recent request rates and latencies. Each member has 2 s to
         respond. It needs no leader.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Diagnose(self, request, context):
+        """Returns what `store doctor` needs beyond the status, about the member that receives the request. It needs READ on
+        CLUSTER, and no leader. The response has no stored values and no credentials.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -80,6 +93,11 @@ def add_MaintenanceServicer_to_server(servicer, server):
                     servicer.ClusterStatus,
                     request_deserializer=store_dot_v1_dot_maintenance__pb2.ClusterStatusRequest.FromString,
                     response_serializer=store_dot_v1_dot_maintenance__pb2.ClusterStatusResponse.SerializeToString,
+            ),
+            'Diagnose': grpc.unary_unary_rpc_method_handler(
+                    servicer.Diagnose,
+                    request_deserializer=store_dot_v1_dot_maintenance__pb2.DiagnoseRequest.FromString,
+                    response_serializer=store_dot_v1_dot_maintenance__pb2.DiagnoseResponse.SerializeToString,
             ),
             'Hash': grpc.unary_unary_rpc_method_handler(
                     servicer.Hash,
@@ -132,6 +150,23 @@ class Maintenance(object):
         return grpc.experimental.unary_unary(request, target, '/store.v1.Maintenance/ClusterStatus',
             store_dot_v1_dot_maintenance__pb2.ClusterStatusRequest.SerializeToString,
             store_dot_v1_dot_maintenance__pb2.ClusterStatusResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Diagnose(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Maintenance/Diagnose',
+            store_dot_v1_dot_maintenance__pb2.DiagnoseRequest.SerializeToString,
+            store_dot_v1_dot_maintenance__pb2.DiagnoseResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -21,6 +21,13 @@ class MaintenanceStub:
     """Returns the status of every member, and optionally its recent request rates and latencies. Each member has 2 s to
     respond. It needs no leader.
     """
+    Diagnose: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.maintenance_pb2.DiagnoseRequest,
+        store_client.v1.maintenance_pb2.DiagnoseResponse,
+    ]
+    """Returns what `store doctor` needs beyond the status, about the member that receives the request. It needs READ on
+    CLUSTER, and no leader. The response has no stored values and no credentials.
+    """
     Hash: grpc.UnaryUnaryMultiCallable[
         store_client.v1.maintenance_pb2.HashRequest,
         store_client.v1.maintenance_pb2.HashResponse,
@@ -48,6 +55,15 @@ class MaintenanceServicer(metaclass=abc.ABCMeta):
     ) -> store_client.v1.maintenance_pb2.ClusterStatusResponse:
         """Returns the status of every member, and optionally its recent request rates and latencies. Each member has 2 s to
         respond. It needs no leader.
+        """
+    @abc.abstractmethod
+    def Diagnose(
+        self,
+        request: store_client.v1.maintenance_pb2.DiagnoseRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.maintenance_pb2.DiagnoseResponse:
+        """Returns what `store doctor` needs beyond the status, about the member that receives the request. It needs READ on
+        CLUSTER, and no leader. The response has no stored values and no credentials.
         """
     @abc.abstractmethod
     def Hash(

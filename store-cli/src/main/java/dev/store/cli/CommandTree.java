@@ -25,6 +25,7 @@ import dev.store.cli.leases.LeaseCommands;
 import dev.store.cli.locks.ElectCommand;
 import dev.store.cli.locks.LockCommand;
 import dev.store.cli.locks.SemaphoreCommand;
+import dev.store.cli.members.DoctorCommand;
 import dev.store.cli.members.MemberCommands;
 import dev.store.cli.members.StatusCommand;
 import dev.store.cli.namespaces.NamespaceCommands;
@@ -116,6 +117,7 @@ final class CommandTree {
         all.put("compact", CompactCommand::new);
         all.put("member", MemberCommands::tree);
         all.put("status", StatusCommand::new);
+        all.put("doctor", DoctorCommand::new);
         all.put("snapshot", SnapshotCommands::tree);
         all.put("backup", BackupCommands::tree);
         all.put("login", LoginCommand::new);
