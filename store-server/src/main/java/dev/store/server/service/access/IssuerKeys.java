@@ -113,17 +113,17 @@ final class IssuerKeys {
                         "loaded the keys of an identity provider: provider={} keys={} from={}",
                         provider,
                         usable.size(),
-                        fetcher.location());
+                        withoutPasswords(fetcher.location()));
                 keys = usable;
                 changes.incrementAndGet();
             }
             problem = null;
         } catch (IOException | ParseException | RuntimeException e) {
-            String found =
-                    "the keys of identity provider " + provider + " cannot be loaded from " + fetcher.location() + ": "
-                            + e.toString().replaceAll("\\p{C}", " ") + " (expected: a JWKS with public keys; "
-                            + (keys == null ? "its tokens are refused" : "the previous keys stay in use")
-                            + " until a retry succeeds)";
+            String found = "the keys of identity provider " + provider + " cannot be loaded from "
+                    + withoutPasswords(fetcher.location() + ": " + e).replaceAll("\\p{C}", " ")
+                    + " (expected: a JWKS with public keys; "
+                    + (keys == null ? "its tokens are refused" : "the previous keys stay in use")
+                    + " until a retry succeeds)";
             if (!found.equals(problem)) {
                 LOG.warn("{}", found);
             }
@@ -150,5 +150,10 @@ final class IssuerKeys {
             throw new IOException("it contains no public signing key");
         }
         return usable;
+    }
+
+    /** Removes the user information and the query of URLs, because any caller can read a member's status. */
+    private static String withoutPasswords(String text) {
+        return text.replaceAll("(?<=://)[^/\\s]*@", "").replaceAll("(://[^?\\s]*)\\?\\S*[^:\\s]", "$1");
     }
 }

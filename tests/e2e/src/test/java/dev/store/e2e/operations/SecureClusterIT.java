@@ -113,7 +113,8 @@ class SecureClusterIT {
         assertExitCode(0, "bin/store cluster restart 1 --wait 3m && bin/store cluster kill 3");
         assertThat(store.shell("bin/store doctor --bundle bundle.json --timeout 1m")
                         .output())
-                .contains("failure-tolerance: critical", "node3: not checked", "tracing.endpoint differs");
+                .contains("failure-tolerance: critical", "node3: not checked", "tracing.endpoint differs")
+                .doesNotContain("PLANTED@", "token=PLANTED");
         String bundle = Files.readString(directory.resolve("bundle.json"));
         assertThat(bundle)
                 .contains("store-timer", "raft.election-timeout-min", "cannot be loaded from")
