@@ -61,6 +61,10 @@ public final class ConfigRestore implements RestorePlan {
             }
         }
 
+        public boolean hasReviewOption() {
+            return review.request || review.override != null;
+        }
+
         public boolean isRequest() {
             return review.isRequest();
         }
@@ -108,6 +112,14 @@ public final class ConfigRestore implements RestorePlan {
         options.selection().requireFound(wanted, present);
         PlanCommand.revealSecrets(options.secrets, wanted, target, present);
         this.plan = new ChangePlan(wanted, present, options.secrets, prune);
+        ContentWarnings.fromServer(
+                command.context,
+                plan.kept.keySet().stream()
+                        .filter(name -> name.startsWith("schema "))
+                        .map(
+                                name -> name
+                                        + " is newer than the backup, and applies to the restored entries unless you delete it or pass --prune")
+                        .toList());
         this.requests = new PlanRequests(command.context, target, options.review);
         this.writes = new PlanWrites(
                 plan,

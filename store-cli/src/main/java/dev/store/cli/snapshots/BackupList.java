@@ -57,7 +57,8 @@ final class BackupList extends OfflineCommand {
                     .map(line -> line.split(" ", -1))
                     .toList());
         }
-        windows.print("the target has no backup; `store status` shows why a cluster cannot save one");
+        windows.print(
+                "backup.target has no directory CLUSTER/ID with a snapshot; check the setting, and `store status`");
         return windows.isEmpty() ? ExitCode.NO : ExitCode.OK;
     }
 

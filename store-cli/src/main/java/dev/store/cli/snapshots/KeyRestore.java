@@ -51,8 +51,9 @@ final class KeyRestore implements RestorePlan {
     private final boolean hasSource;
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
 
-    /** The Consul adapter ignores flags that are older than their key, so they are written again even if they are equal. */
-    private ByteString flagsOfCreatedKey = ByteString.EMPTY;
+    // The key that was compared last. Its flags follow it in key order.
+    private Outcome previous = Outcome.UNCHANGED;
+    private ByteString flagsOfPrevious = CONSUL_FLAGS;
 
     private enum Outcome {
         CREATE,
@@ -131,26 +132,32 @@ final class KeyRestore implements RestorePlan {
 
     private void add(KeyValue present, KeyValue wanted, OutputStream out) throws IOException {
         Outcome outcome = outcome(present, wanted);
-        if (outcome == Outcome.UPDATE
-                && present.getValue().equals(wanted.getValue())
-                && !wanted.getKey().equals(flagsOfCreatedKey)) {
-            outcome = Outcome.UNCHANGED;
-        } else if (outcome == Outcome.CREATE) {
-            flagsOfCreatedKey = wanted.getKey().concat(CONSUL_FLAGS);
-        }
         counts.merge(outcome, 1L, Long::sum);
-        if (outcome == Outcome.CREATE || outcome == Outcome.UPDATE || outcome == Outcome.DELETE) {
+        previous = outcome;
+        flagsOfPrevious = wanted.getKey().concat(CONSUL_FLAGS);
+        if (outcome == action(present, wanted)) {
             present.writeDelimitedTo(out);
             wanted.writeDelimitedTo(out);
         }
     }
 
+    /** Consul's flags are a part of their key: they need no {@code --prune}, and count only if they are as new as the key. */
     private Outcome outcome(KeyValue present, KeyValue wanted) {
-        if (present.getLeaseId() != 0 || wanted.getLeaseId() != 0) {
+        boolean flags = present.getKey().equals(flagsOfPrevious);
+        if (present.getLeaseId() != 0 || wanted.getLeaseId() != 0 || (flags && previous == Outcome.LEASED)) {
             return Outcome.LEASED;
         }
+        if (!exists(wanted) && !prune && !flags) {
+            return Outcome.KEPT;
+        }
+        Outcome action = action(present, wanted);
+        boolean equal = action == Outcome.UPDATE && present.getValue().equals(wanted.getValue());
+        return equal && !(flags && previous == Outcome.CREATE) ? Outcome.UNCHANGED : action;
+    }
+
+    private static Outcome action(KeyValue present, KeyValue wanted) {
         if (!exists(wanted)) {
-            return prune ? Outcome.DELETE : Outcome.KEPT;
+            return Outcome.DELETE;
         }
         return exists(present) ? Outcome.UPDATE : Outcome.CREATE;
     }
@@ -180,7 +187,7 @@ final class KeyRestore implements RestorePlan {
             document.object("keys").array("changes");
             forEach((key, present, wanted) -> document.object()
                     .bytes("key", key)
-                    .field("action", outcome(present, wanted).word())
+                    .field("action", action(present, wanted).word())
                     .endObject());
             document.endArray();
             for (Outcome outcome : Outcome.values()) {
@@ -192,7 +199,7 @@ final class KeyRestore implements RestorePlan {
         forEach((key, present, wanted) -> {
             int common = Arrays.mismatch(
                     present.getValue().toByteArray(), wanted.getValue().toByteArray());
-            context.println(outcome(present, wanted).word() + " key " + Text.line(key) + excerpt("-", present, common)
+            context.println(action(present, wanted).word() + " key " + Text.line(key) + excerpt("-", present, common)
                     + excerpt("+", wanted, common));
         });
         context.println("keys: " + count(Outcome.CREATE) + " to create, " + count(Outcome.UPDATE) + " to update, "

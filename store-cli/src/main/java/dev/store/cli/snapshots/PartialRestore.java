@@ -52,9 +52,10 @@ final class PartialRestore {
 
     /** Fails if an option suggests that the user has forgotten the selection. */
     void requireUnused() {
-        if (prune || dryRun || !config.secrets().isEmpty()) {
-            throw new IllegalArgumentException("--prune, --dry-run and --secret apply to a partial restore"
-                    + " (expected: --namespace, --group or --prefix too)");
+        if (prune || dryRun || !config.secrets().isEmpty() || config.hasReviewOption()) {
+            throw new IllegalArgumentException(
+                    "--prune, --dry-run, --secret, --request and --override apply to a partial restore"
+                            + " (expected: --namespace, --group or --prefix too)");
         }
     }
 
@@ -114,7 +115,7 @@ final class PartialRestore {
             throw new LocalFailure(
                     "BACKUP_NOT_FOUND",
                     title + " has none of the selected data in " + target,
-                    "Nothing was changed.",
+                    "Nothing was changed. To only delete data, use `store del` or `store config delete`.",
                     ExitCode.NO);
         }
         try {

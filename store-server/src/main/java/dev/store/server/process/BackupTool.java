@@ -43,7 +43,12 @@ final class BackupTool {
         } catch (ReplicaException e) {
             fail(result, "not-empty", Failures.describe(e));
         } catch (SettingsException e) {
-            fail(result, "invalid", String.join("\n  ", e.problems()));
+            fail(
+                    result,
+                    "invalid",
+                    String.join("\n  ", e.problems())
+                            .replaceAll("--(?=[a-z]+\\.)", "--set ")
+                            .replace("unknown flag", "unknown setting"));
         } catch (IllegalArgumentException e) {
             fail(result, "invalid", Failures.describe(e));
         } catch (IOException e) {

@@ -47,7 +47,10 @@ public record BackupSettings(
             "",
             "Where the leader continuously saves backups. Use the same backup settings on all voters. Default: none.");
     private static final Setting<Duration> INTERVAL = SECTION.setting(
-            "interval", SettingType.duration("100ms", "1m"), "30s", "Time between two uploads of changes.");
+            "interval",
+            SettingType.duration("100ms", "1m"),
+            "30s",
+            "Time between two uploads of changes. With the default retention, it must be at least 4s.");
     private static final Setting<Duration> SNAPSHOT_INTERVAL = SECTION.setting(
             "snapshot-interval", SettingType.duration("1s", "30d"), "1d", "Longest time between two snapshots.");
     private static final Setting<Duration> RETENTION = SECTION.setting(

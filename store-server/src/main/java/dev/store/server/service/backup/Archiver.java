@@ -108,6 +108,8 @@ final class Archiver {
         changes = null;
         if (!windows.isEmpty()) {
             Window window = windows.get(windows.size() - 1);
+            awaitAcknowledgedWrites();
+            ForkCheck.require(archive, window, source);
             SnapshotName newest = window.newest();
             base = newest;
             changes = changesFrom(window.lastIndex() + 1);

@@ -44,6 +44,10 @@ final class Catalog {
             throw new IllegalStateException("the backup has more than " + MAX_OBJECTS + " objects; delete the oldest");
         }
         Matcher fields = CHANGES.matcher(name);
+        if (bytes < Envelope.FIXED_BYTES && !name.startsWith(PARTIAL)) {
+            // A file system that has lost a file's content shows it as empty.
+            return;
+        }
         if (fields.matches()) {
             changes.add(
                     new ChangesName(number(fields, 1), number(fields, 2), number(fields, 3), number(fields, 4), bytes));

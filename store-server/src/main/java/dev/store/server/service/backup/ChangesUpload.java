@@ -46,10 +46,6 @@ final class ChangesUpload {
      */
     boolean upload(Keyspace.AppliedState state, long timeMs) throws IOException {
         long last = state.position().index();
-        if (last < next - 1) {
-            throw new IOException("the backup has log entry " + (next - 1) + ", but this member has applied only "
-                    + last + "; if the cluster runs on a copy of old disks, give it another backup.target");
-        }
         try {
             if (!source.readLog(next, state.position(), this::add)) {
                 return false;

@@ -26,7 +26,7 @@ record Envelope(Optional<Path> keyFile) {
 
     private static final int FORMAT = 1;
     private static final byte[] MAGIC = "STOREBAK".getBytes(StandardCharsets.US_ASCII);
-    private static final int FIXED_BYTES = MAGIC.length + 3 * Integer.BYTES + 2 * Short.BYTES;
+    static final int FIXED_BYTES = MAGIC.length + 3 * Integer.BYTES + 2 * Short.BYTES;
 
     byte[] seal(String path, byte[] content) throws IOException {
         List<byte[]> keys = keys();

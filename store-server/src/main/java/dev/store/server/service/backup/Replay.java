@@ -100,6 +100,8 @@ public final class Replay {
     private boolean apply(StoredKeyspace state, ChangesName object, long savedByThen) throws IOException {
         String path = archive.path(object.name());
         BackupChanges changes = read(object, state.revision());
+        // An object that ends at the revision is applied completely, so that its hash is compared.
+        long lastRevision = object.revision() == moment.revision() ? Long.MAX_VALUE : moment.revision();
         for (BackupEntry entry : changes.getEntriesList()) {
             LogBatch batch = LogBatch.parseFrom(entry.getBatch());
             if (batch.getWallTimeMs() > moment.timeMs() && entry.getIndex() > savedByThen) {
@@ -108,8 +110,8 @@ public final class Replay {
             if (batch.getLevel() > FeatureLevel.NEWEST) {
                 throw BackupException.tooNew(path, "feature level", batch.getLevel(), FeatureLevel.NEWEST);
             }
-            state.applyUpTo(new LogPosition(entry.getTerm(), entry.getIndex()), batch, moment.revision());
-            if (state.revision() >= moment.revision()) {
+            state.applyUpTo(new LogPosition(entry.getTerm(), entry.getIndex()), batch, lastRevision);
+            if (state.revision() >= lastRevision) {
                 return false;
             }
         }

@@ -109,7 +109,7 @@ class BackupInputTest {
                         "part-1-2-3",
                         "aws_access_key_id=a\naws_secret_access_key=b"),
                 text -> {
-                    new Catalog().add(text, 0);
+                    new Catalog().add(text, 100);
                     try {
                         S3Credentials.read(
                                 Files.write(directory.resolve("fuzzed"), text.getBytes(StandardCharsets.UTF_8)));

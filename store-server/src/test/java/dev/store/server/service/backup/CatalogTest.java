@@ -15,7 +15,7 @@ class CatalogTest {
 
     private static Catalog catalog(Collection<String> names) {
         Catalog catalog = new Catalog();
-        names.forEach(name -> catalog.add(name, 1));
+        names.forEach(name -> catalog.add(name, 100));
         return catalog;
     }
 
@@ -35,7 +35,7 @@ class CatalogTest {
         });
         assertThat(catalog.problems()).singleElement().asString().contains("15 to 19 are missing");
 
-        catalog.add("snapshot-22-135-19-0", 1);
+        catalog.add("snapshot-22-135-19-0", 100);
         assertThat(catalog.windows()).extracting(Window::lastRevision).containsExactly(11L, 21L);
         assertThat(catalog.problems()).isEmpty();
     }
@@ -43,6 +43,7 @@ class CatalogTest {
     @Test
     void anIncompleteSnapshotNeverReplacesAnOlderOne() {
         Catalog catalog = catalog("snapshot-5-100-3-1 part-5-100-0 changes-6-9-110-7 snapshot-9-200-7-2 part-9-200-1");
+        catalog.add("part-9-200-0", 0);
 
         assertThat(catalog.obsolete(1_000, 1, 9)).isEmpty();
         assertThat(catalog.problems()).containsExactly("part-9-200-0 is missing");

@@ -136,9 +136,9 @@ class ContinuousBackupTest {
                 StoreClient client = cluster.leader().connect()) {
             TestCluster.Node node = cluster.leader();
             write(client, 1, 1).join();
-awaitWindow(window -> true);
-write(client, 1, 1).join();
-awaitWindow(window -> window.toRevision() == 2);
+            awaitWindow(window -> true);
+            write(client, 1, 1).join();
+            awaitWindow(window -> window.toRevision() == 2);
             duringOutage(node, () -> write(client, 6, 500_000).join());
             assertThat(windows()).hasSize(1);
             assertThat(restored(node.revision())).isEqualTo(recorded(node, 0));
@@ -161,7 +161,9 @@ awaitWindow(window -> window.toRevision() == 2);
     }
 
     private static String metrics(TestCluster.Node node) throws IOException {
-        try (InputStream in = URI.create("http://" + node.clientEndpoint() + "/metrics").toURL().openStream()) {
+        try (InputStream in = URI.create("http://" + node.clientEndpoint() + "/metrics")
+                .toURL()
+                .openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -173,7 +175,9 @@ awaitWindow(window -> window.toRevision() == 2);
                 .getProblemsList()
                 .toString();
         TestCluster.await("the note", () -> notes.get().contains("create or mount it"));
-        assertThat(metrics(node)).contains("store_backup_failing 1").containsPattern("\nstore_backup_last_success_timestamp_seconds [1-9]");
+        assertThat(metrics(node))
+                .contains("store_backup_failing 1")
+                .containsPattern("\nstore_backup_last_success_timestamp_seconds [1-9]");
         writes.run();
         Files.move(away, target);
         awaitWindow(window -> window.toRevision() == node.revision());

@@ -130,11 +130,26 @@ class ReplayTest {
     }
 
     @Test
+    void aLogThatWasRolledBackNeverContinuesTheBackup(@TempDir Path other) throws IOException {
+        Window window = archive.catalog().windows().get(0);
+        ForkCheck.require(archive, window, log);
+        try (RecordedLog fork = new RecordedLog(other)) {
+            for (int i = 0; i < 8; i++) {
+                fork.append(60_000 + i, false, put("f" + i, 0));
+                assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
+                        .hasMessageContaining("old disks");
+            }
+            new ChangesUpload(archive, fork, "", 3).upload(fork.applied(), 70_000);
+        }
+        assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("another state");
+    }
+
+    @Test
     void damageCostsOnlyTheMomentsThatNeedTheObject() throws IOException {
         log.saveSnapshot(archive, 36_000, FeatureLevel.NEWEST);
-        Files.write(target.resolve(archive.path("part-2-36000-0")), new byte[3]);
+        Files.write(target.resolve(archive.path("part-2-36000-0")), new byte[100]);
         assertThat(keysAt("latest")).isEqualTo("ad");
-        assertThat(warnings).singleElement().asString().contains("cut short", "older snapshot");
+        assertThat(warnings).singleElement().asString().contains("damaged", "older snapshot");
 
         Files.write(target.resolve(archive.path("changes-2-2-35000-6")), new byte[100]);
         assertThatThrownBy(() -> keysAt("5")).hasMessageContainingAll("damaged", "Revision 4 can still be restored");

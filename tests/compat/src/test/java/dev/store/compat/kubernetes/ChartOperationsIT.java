@@ -98,8 +98,10 @@ class ChartOperationsIT {
             awaitLog(release.member(0), "snapshot saved and verified");
             String put = release.asRoot(0, "store put greeting hello -o json");
             String revision = put.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");
-            release.asRoot(0, "store put greeting mistake; until store backup list -o json"
-                    + " | jq -e '.windows[0].to_revision > " + revision + "'; do :; done");
+            release.asRoot(
+                    0,
+                    "store put greeting mistake; until store backup list -o json"
+                            + " | jq -e '.windows[0].to_revision > " + revision + "'; do :; done");
             release.uninstall();
             release.loseVolume(0);
 

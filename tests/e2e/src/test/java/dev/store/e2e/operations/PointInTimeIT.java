@@ -89,21 +89,22 @@ class PointInTimeIT {
         long before = cluster.revision();
         run(0, "echo 'retries: 0' | bin/store config publish pay/app.yaml -f - && bin/store config delete pay/token");
         client.kv().delete("pay/deleted").join();
-        List.of("pay/changed", "pay/added", "other")
+        List.of("pay/changed", "pay/changed\0consul/meta", "pay/added", "other")
                 .forEach(key -> client.kv().put(key, "new").join());
         writeWithFaults(1);
 
-        String part = restore(cluster.node("n1"), before) + " --group pay --secret pay/token --prefix pay/ --prune";
+        String part = restore(cluster.node("n1"), before) + " --group pay --secret pay/token --prefix pay/";
         long unchanged = cluster.revision();
         assertThat(run(2, part))
                 .contains(
                         "-retries: 0\n+retries: 3",
                         "update key pay/changed\n-new\n+old",
-                        "delete key pay/added",
+                        "delete key pay/changed\\x00consul/meta",
+                        "1 newer",
                         "--yes")
                 .doesNotContain("hunter2");
         assertThat(cluster.revision()).isEqualTo(unchanged);
-        run(0, part + " --yes");
+        run(0, part + " --prune --yes");
         assertThat(run(0, "bin/store config get pay/app.yaml --version 3 && bin/store config get pay/token"))
                 .contains("retries: 3", "hunter2");
         assertThat(keys(cluster.leader(), 0))
