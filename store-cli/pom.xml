@@ -17,6 +17,7 @@
   <properties>
     <lean.artifacts>store-api,protobuf-java,grpc-okhttp,okio-jvm,kotlin-stdlib,picocli,gson,snakeyaml-engine,grpc-api,grpc-protobuf,grpc-protobuf-lite,proto-google-common-protos,guava</lean.artifacts>
     <certificate.artifacts>bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on</certificate.artifacts>
+    <migration.artifacts>store-adapter-protos,zookeeper-jute</migration.artifacts>
   </properties>
 
   <dependencies>
@@ -66,6 +67,23 @@
     <dependency>
       <groupId>org.freemarker</groupId>
       <artifactId>freemarker</artifactId>
+    </dependency>
+    <!-- The messages of etcd and ZooKeeper, for `store migrate`. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-adapter-protos</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
+      <version>${zookeeper.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.yetus</groupId>
+          <artifactId>audience-annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The server-side transport, for tests. -->
     <dependency>
@@ -122,7 +140,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>${lean.artifacts},${certificate.artifacts},freemarker</excludeArtifactIds>
+              <excludeArtifactIds>${lean.artifacts},${certificate.artifacts},${migration.artifacts},freemarker</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib-streams</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
@@ -138,6 +156,19 @@
               <includeScope>runtime</includeScope>
               <includeArtifactIds>freemarker</includeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib-templates</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- The additional jars for `store migrate`. -->
+          <execution>
+            <id>dist-migration</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${migration.artifacts}</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/dist/lib-migration</outputDirectory>
             </configuration>
           </execution>
           <!-- The additional jars for commands that create certificates. -->

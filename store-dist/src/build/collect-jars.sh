@@ -26,4 +26,5 @@ collect "$1/store-cli/target/dist/lib" cli
 collect "$1/store-cli/target/dist/lib-streams" cli-streams
 collect "$1/store-cli/target/dist/lib-certificates" cli-certificates
 collect "$1/store-cli/target/dist/lib-templates" cli-templates
+collect "$1/store-cli/target/dist/lib-migration" cli-migration
 collect "$1/store-kubernetes/target/dist/lib" kubernetes

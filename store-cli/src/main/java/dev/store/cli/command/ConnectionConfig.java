@@ -139,7 +139,7 @@ public final class ConnectionConfig {
     }
 
     /** Loads the TLS files and the token for the minimal client that short commands use. */
-    Credentials credentials(Context commandContext) {
+    public Credentials credentials(Context commandContext) {
         if (security.isEmpty()) {
             return Credentials.PLAIN;
         }

@@ -1,0 +1,148 @@
+package dev.store.cli.migration;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.Txn;
+import dev.store.cli.command.Input;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The proof that a target holds only the data that a migration has put there: the sum of the hashes of all entries. It is
+ * one key in a namespace of its own, where the source's clients do not see it.
+ *
+ * <p>That key cannot be written atomically with the data. So before each group of writes, the checkpoint lists the hashes
+ * that they add or remove as <em>in doubt</em>, and leaves them out of the sum. It then matches the target whichever of
+ * the writes take effect. Any other put or deletion changes the sum.
+ *
+ * <p>A run keeps the doubts of its predecessor until it has finished a pass, because that process may still be writing.
+ */
+final class Checkpoint {
+    static final String NAMESPACE = "migrations";
+    private static final int FORMAT = 1;
+    /** The hashes of one group: an old and a new fingerprint for each change. */
+    private static final int INHERITED_MAX = 4 * Mirror.GROUP_CHANGES;
+
+    private final Transactions store;
+    private final ByteString key;
+    private final String source;
+    private final Set<Long> inherited = new LinkedHashSet<>();
+    private long revision;
+    private String storedSource = "";
+    private long storedSum;
+
+    Checkpoint(Transactions store, String key, String source) {
+        this.store = store;
+        this.key = Input.bytes(key);
+        this.source = source;
+    }
+
+    /** Reads the checkpoint. Call this before the target is scanned. */
+    void load() {
+        KeyValue entry = store.get(NAMESPACE, key).getEntry();
+        revision = entry.getModRevision();
+        inherited.clear();
+        if (revision == 0) {
+            return;
+        }
+        try (DataInputStream in = new DataInputStream(entry.getValue().newInput())) {
+            if (in.readInt() != FORMAT) {
+                throw new IOException("unknown format");
+            }
+            storedSource = in.readUTF();
+            storedSum = in.readLong();
+            while (in.available() > 0) {
+                inherited.add(in.readLong());
+            }
+        } catch (IOException e) {
+            throw conflict(
+                    "the key " + Text.line(key) + " in the namespace " + NAMESPACE
+                            + " is not a checkpoint of this version",
+                    "Use the version that started the migration, or delete that key and empty the target.");
+        }
+    }
+
+    /** Fails unless the target is empty or matches the checkpoint. */
+    void verify(Collection<Fingerprint> target, boolean empty) {
+        if (empty || (revision != 0 && storedSource.equals(source) && sum(target) == storedSum)) {
+            // Bounds the checkpoint's size if many runs in a row are interrupted.
+            inherited.stream().skip(INHERITED_MAX).toList().forEach(inherited::remove);
+            return;
+        }
+        if (store.get(NAMESPACE, key).getEntry().getModRevision() != revision) {
+            throw concurrentRun();
+        }
+        if (revision == 0) {
+            throw new LocalFailure(
+                    "TARGET_NOT_EMPTY",
+                    "the target is not empty, and no migration with this prefix has filled it",
+                    "Nothing was changed. Use an empty cluster, or a --prefix under which Store has no data. --dry-run lists the differences.",
+                    ExitCode.CONFLICT);
+        }
+        throw storedSource.equals(source)
+                ? Target.changed(" since the migration wrote it")
+                : conflict(
+                        "the target was filled from " + Report.printable(Input.bytes(storedSource)) + ", not from "
+                                + source,
+                        "Nothing was changed. Use that address, or empty the target to start again.");
+    }
+
+    /** Adds up the hashes that no earlier run has left in doubt. */
+    long sum(Collection<Fingerprint> entries) {
+        return entries.stream()
+                .flatMap(entry -> entry.hashes().stream())
+                .filter(hash -> !inherited.contains(hash))
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    /** Drops the doubts of earlier runs, and returns whether there were any. */
+    boolean dropInherited() {
+        boolean any = !inherited.isEmpty();
+        inherited.clear();
+        return any;
+    }
+
+    void save(long sum, List<Fingerprint> inDoubt) {
+        Set<Long> hashes = new LinkedHashSet<>();
+        inDoubt.forEach(entry -> hashes.addAll(entry.hashes()));
+        hashes.addAll(inherited);
+        ByteString.Output value = ByteString.newOutput();
+        try (DataOutputStream out = new DataOutputStream(value)) {
+            out.writeInt(FORMAT);
+            out.writeUTF(source);
+            out.writeLong(sum);
+            for (long hash : hashes) {
+                out.writeLong(hash);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        revision = store.commit(
+                NAMESPACE,
+                Txn.newBuilder()
+                        .addCompares(Transactions.unchanged(key, revision))
+                        .addThen(Transactions.write(key, value.toByteString())));
+        if (revision == 0) {
+            throw concurrentRun();
+        }
+    }
+
+    private static LocalFailure concurrentRun() {
+        return conflict(
+                "another `store migrate` is writing to the same target", "Stop it, and run this command again.");
+    }
+
+    private static LocalFailure conflict(String message, String hint) {
+        return new LocalFailure("MIGRATION_CONFLICT", message, hint, ExitCode.CONFLICT);
+    }
+}

@@ -1,0 +1,19 @@
+package dev.store.cli.migration;
+
+import dev.store.cli.command.Context;
+import dev.store.cli.command.GroupCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The {@code store migrate} command group. */
+@Command(name = "migrate", header = "Copy data from etcd, Consul or ZooKeeper.", synopsisSubcommandLabel = "COMMAND")
+public final class MigrateCommands extends GroupCommand {
+    private MigrateCommands(Context context) {
+        super(context);
+    }
+
+    /** Builds {@code store migrate} with its subcommands. */
+    public static CommandLine tree(Context context) {
+        return new CommandLine(new MigrateCommands(context)).addSubcommand(new MigrateFrom(context));
+    }
+}

@@ -1,0 +1,157 @@
+package dev.store.cli.migration;
+
+import dev.store.api.text.HostPort;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Credentials;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.Context;
+import dev.store.cli.command.Input;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code store migrate from}. The help loads this class without the libraries of the sources, so it names none of them. */
+@Command(
+        name = "from",
+        header = "Copy the keys or znodes of a running etcd, Consul or ZooKeeper.",
+        description = {
+            "Prints a plan, copies, and verifies the result. The source is only read. The target must be empty at first.",
+            "Run the same command again to resume, or to copy later changes. It refuses if other clients have changed the target."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  store migrate from etcd old:2379 --dry-run",
+            "  store migrate from consul old:8500 --prefix shop/ --follow",
+            "  store migrate from zookeeper old:2181 --target 127.0.0.1:7404"
+        })
+final class MigrateFrom extends CallCommand {
+    private static final int PREFIX_BYTES = 1_024;
+
+    /** The systems, as they are typed. */
+    enum Kind {
+        etcd,
+        consul,
+        zookeeper
+    }
+
+    @Parameters(index = "0", paramLabel = "SYSTEM", description = "One of ${COMPLETION-CANDIDATES}.")
+    Kind kind = Kind.etcd;
+
+    @Parameters(index = "1", paramLabel = "ADDRESS", description = "HOST:PORT of one server of the source.")
+    String address = "";
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "Copy only the keys with this prefix, or this znode and its descendants.")
+    String prefix = "";
+
+    @Option(
+            names = "--dry-run",
+            description = "Only compare, and print the plan. Exits with 8 if there are differences.")
+    boolean dryRun;
+
+    @Option(names = "--follow", description = "Keep copying changes until Ctrl-C.")
+    boolean follow;
+
+    @Option(
+            names = "--allow-incomplete",
+            description = "Continue without the persistent data that cannot be copied, such as oversized values.")
+    boolean allowIncomplete;
+
+    @Option(
+            names = "--target",
+            paramLabel = "HOST:PORT",
+            description = "For ZooKeeper: the ZooKeeper port of one member of Store.")
+    @Nullable
+    String zookeeperTarget;
+
+    @Option(
+            names = "--max-sequence",
+            paramLabel = "N",
+            description = "For ZooKeeper: the highest sequence counter to copy. Default: 1000000.")
+    int maxSequence = 1_000_000;
+
+    @Mixin
+    final SourceOptions sourceOptions = new SourceOptions();
+
+    MigrateFrom(Context context) {
+        super(context);
+    }
+
+    @Override
+    protected int run(BlockingClient client) throws IOException {
+        String namespace = namespace().isEmpty() ? "default" : namespace();
+        validate(namespace);
+        Server server = sourceOptions.server(context, kind, address, cluster.timeoutMillis());
+        String scope = kind == Kind.zookeeper ? ZnodeScan.rootPath(prefix) : prefix;
+        Transactions transactions = new Transactions(client);
+        Checkpoint checkpoint = new Checkpoint(
+                transactions,
+                kind + "/" + namespace + "/" + scope,
+                server.address().toString());
+        try (Target target = kind == Kind.zookeeper
+                        ? new ZnodeTarget(zookeeperPort(), scope)
+                        : new KeyTarget(client, transactions, namespace, Input.bytes(scope), kind == Kind.consul);
+                Source source = source(server, scope)) {
+            if (source.isStore(client)) {
+                throw new IllegalArgumentException(
+                        server.address() + " is a member of Store (expected: the " + kind + " server to copy from)");
+            }
+            Report report = new Report(context, json(), kind == Kind.zookeeper ? "znode" : "key");
+            Migration migration = new Migration(source, new Mirror(target, checkpoint), report, allowIncomplete);
+            return dryRun ? migration.dryRun() : migration.run(follow);
+        }
+    }
+
+    private void validate(String namespace) {
+        require(!dryRun || !follow, "--dry-run and --follow cannot be combined");
+        require(
+                Input.bytes(prefix).size() <= PREFIX_BYTES,
+                "--prefix: too long (expected: at most " + PREFIX_BYTES + " bytes)");
+        require(maxSequence >= 0, "--max-sequence: " + maxSequence + " (expected: 0 or more)");
+        require(
+                kind == Kind.consul || namespace.equals("default"),
+                "a namespace can be chosen only for consul, because clients of " + kind + " cannot select one");
+        require(
+                !namespace.equals(Checkpoint.NAMESPACE),
+                "the namespace " + namespace + " holds the checkpoints; choose another one");
+        require(
+                kind != Kind.zookeeper || zookeeperTarget != null,
+                "--target is missing (expected: the address of a member's zookeeper.listen, such as 127.0.0.1:7404)");
+        require(kind == Kind.zookeeper || zookeeperTarget == null, "--target is only for zookeeper; use --endpoints");
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+
+    private Source source(Server server, String scope) {
+        return switch (kind) {
+            case etcd -> new EtcdSource(server, Input.bytes(scope));
+            case consul -> new ConsulSource(server, scope);
+            case zookeeper -> new ZooKeeperSource(server, scope, maxSequence);
+        };
+    }
+
+    private Server zookeeperPort() {
+        Credentials store = cluster.config(context.environment()).credentials(context);
+        HostPort port = Server.parse("--target", Objects.requireNonNull(zookeeperTarget), 7404);
+        Supplier<String> renewed = store.renewedToken();
+        Supplier<String> digest = () -> {
+            String token = renewed == null ? store.token() : renewed.get();
+            return token == null ? "" : "store-token:" + token;
+        };
+        return new Server(
+                "Store", port, store.tls(), Objects.requireNonNullElse(store.serverName(), port.host()), digest, (int)
+                        cluster.timeoutMillis());
+    }
+}

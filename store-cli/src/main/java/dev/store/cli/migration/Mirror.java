@@ -1,0 +1,177 @@
+package dev.store.cli.migration;
+
+import com.google.protobuf.ByteString;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fingerprints of a target's entries, and the only code that decides to write them. It cannot overwrite another
+ * client's data: the {@link Checkpoint} covers the time before {@link #load}, and compare-and-set the time after it.
+ * After a failed write, the mirror must be loaded again.
+ */
+final class Mirror {
+    /** The most changes between two checkpoints. */
+    static final int GROUP_CHANGES = 4_096;
+
+    private static final int GROUP_BYTES = 16 * 1024 * 1024;
+    /** A larger entry is written alone. */
+    private static final int BATCH_BYTES = 256 * 1024;
+    /** The heap that an entry takes here and in a {@link Pass}, without its key. */
+    private static final int ENTRY_HEAP_BYTES = 200;
+
+    private final Target target;
+    private final Checkpoint checkpoint;
+    private final Map<ByteString, Fingerprint> entries = new HashMap<>();
+    private final Map<ByteString, Target.Change> pending = new LinkedHashMap<>();
+    private long pendingBytes;
+    private long loadedKeyBytes;
+    /** Equals {@code checkpoint.sum(entries.values())} after {@link #loadOwned}. */
+    private long sum;
+
+    Mirror(Target target, Checkpoint checkpoint) {
+        this.target = target;
+        this.checkpoint = checkpoint;
+    }
+
+    /** Reads the target, for a comparison only. */
+    void load(LongConsumer progress) {
+        entries.clear();
+        pending.clear();
+        pendingBytes = 0;
+        loadedKeyBytes = 0;
+        target.scan(entry -> {
+            entries.put(entry.key(), fingerprint(entry));
+            loadedKeyBytes += entry.key().size();
+            requireHeap(entries.size(), loadedKeyBytes);
+            progress.accept(entries.size());
+        });
+    }
+
+    /** Reads the target, and fails unless this migration has written all of it. */
+    void loadOwned(LongConsumer progress) {
+        checkpoint.load();
+        load(progress);
+        checkpoint.verify(
+                entries.values(),
+                entries.values().stream().allMatch(entry -> entry.valueHash() == 0 && entry.attributesHash() == 0));
+        sum = checkpoint.sum(entries.values());
+    }
+
+    static void requireHeap(long count, long keyBytes) {
+        long heap = Runtime.getRuntime().maxMemory();
+        if (count * ENTRY_HEAP_BYTES + keyBytes > heap * 0.6) {
+            throw new LocalFailure(
+                    "LOCAL_FAILURE",
+                    "a heap of " + Text.bytes(heap) + " is too small for " + count + " or more entries",
+                    "Set a larger one, as in JAVA_TOOL_OPTIONS=-Xmx4g, or migrate one --prefix at a time.",
+                    ExitCode.FAILED);
+        }
+    }
+
+    /** A built-in entry has the hash 0, so that it does not count as data. */
+    Fingerprint fingerprint(Entry entry) {
+        return new Fingerprint(
+                target.isBuiltIn(entry) ? 0 : Fingerprint.hashValue(entry),
+                Fingerprint.hashAttributes(entry),
+                entry.sequence(),
+                entry.version());
+    }
+
+    Set<ByteString> keys() {
+        return entries.keySet();
+    }
+
+    @Nullable
+    Fingerprint get(ByteString key) {
+        return entries.get(key);
+    }
+
+    /** Queues a put, or a deletion if the entry is null. It replaces a queued change of the same key. */
+    void write(ByteString key, @Nullable Entry entry) {
+        Target.Change change = new Target.Change(key, entries.get(key), entry);
+        if (entry == null && change.before() == null) {
+            pending.remove(key);
+            return;
+        }
+        pending.put(key, change);
+        pendingBytes += bytes(change);
+        if (pending.size() >= GROUP_CHANGES || pendingBytes >= GROUP_BYTES) {
+            flush();
+        }
+    }
+
+    /** Writes the queued changes. */
+    void flush() {
+        if (pending.isEmpty()) {
+            return;
+        }
+        List<Fingerprint> inDoubt = new ArrayList<>();
+        Map<ByteString, Fingerprint> added = new HashMap<>();
+        for (Target.Change change : pending.values()) {
+            Optional.ofNullable(change.before()).ifPresent(inDoubt::add);
+            Optional.ofNullable(change.after()).ifPresent(entry -> added.put(entry.key(), fingerprint(entry)));
+        }
+        sum -= checkpoint.sum(inDoubt);
+        inDoubt.addAll(added.values());
+        checkpoint.save(sum, inDoubt);
+
+        List<Target.Change> batch = new ArrayList<>();
+        int batchBytes = 0;
+        for (Target.Change change : pending.values()) {
+            if (batch.size() == target.batchSize() || (!batch.isEmpty() && batchBytes + bytes(change) > BATCH_BYTES)) {
+                commit(batch, added);
+                batch.clear();
+                batchBytes = 0;
+            }
+            batch.add(change);
+            batchBytes += bytes(change);
+        }
+        commit(batch, added);
+
+        sum += checkpoint.sum(added.values());
+        checkpoint.save(sum, List.of());
+        pending.clear();
+        pendingBytes = 0;
+    }
+
+    private void commit(List<Target.Change> batch, Map<ByteString, Fingerprint> added) {
+        List<Long> versions = target.write(batch);
+        for (int i = 0; i < batch.size(); i++) {
+            ByteString key = batch.get(i).key();
+            Fingerprint written = added.get(key);
+            if (written == null) {
+                entries.remove(key);
+            } else {
+                entries.put(key, new Fingerprint(written.valueHash(), written.attributesHash(), 0, versions.get(i)));
+            }
+        }
+    }
+
+    /** Writes the queued changes at the end of a pass, and leaves nothing in doubt. */
+    void settle() {
+        flush();
+        if (checkpoint.dropInherited()) {
+            sum = checkpoint.sum(entries.values());
+            checkpoint.save(sum, List.of());
+        }
+    }
+
+    boolean advanceSequence(ByteString key, long minimum) {
+        return target.advanceSequence(key, minimum);
+    }
+
+    private static int bytes(Target.Change change) {
+        Entry after = change.after();
+        return after == null ? change.key().size() : after.bytes();
+    }
+}

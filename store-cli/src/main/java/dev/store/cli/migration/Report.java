@@ -1,0 +1,128 @@
+package dev.store.cli.migration;
+
+import com.google.protobuf.ByteString;
+import dev.store.cli.command.Context;
+import dev.store.cli.migration.Tally.Finding;
+import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/** Prints the results of a migration to standard output, as text or JSON lines, and its progress to standard error. */
+final class Report {
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int SHOWN_BYTES = 300;
+    private static final int SHOWN_EXAMPLES = 5;
+
+    private final Context context;
+    private final boolean json;
+    private final String noun;
+    private long lastProgressNanos;
+
+    Report(Context context, boolean json, String noun) {
+        this.context = context;
+        this.json = json;
+        this.noun = noun;
+    }
+
+    static String printable(ByteString text) {
+        return text.size() > SHOWN_BYTES ? Text.line(text.substring(0, SHOWN_BYTES)) + "..." : Text.line(text);
+    }
+
+    /** Starts a step, and returns the receiver of its count. The total is 0 if it is unknown. */
+    LongConsumer progress(String step, long total) {
+        lastProgressNanos = System.nanoTime();
+        return done -> {
+            if (!json && System.nanoTime() - lastProgressNanos >= PROGRESS_NANOS) {
+                lastProgressNanos = System.nanoTime();
+                context.err().println(step + ": " + done + (total == 0 ? "" : " of " + Math.max(done, total)));
+                context.err().flush();
+            }
+        };
+    }
+
+    void warn(String message) {
+        context.err()
+                .println(
+                        json
+                                ? new Json()
+                                        .object()
+                                        .field("warning", message)
+                                        .endObject()
+                                        .take()
+                                : "store: " + message);
+        context.err().flush();
+    }
+
+    void comparison(String type, Tally tally, List<String> notes) throws IOException {
+        StringBuilder text = new StringBuilder("the source has " + size(tally) + " that can be copied");
+        for (Finding finding : Finding.values()) {
+            if (tally.count(finding) > 0) {
+                text.append("\n  ").append(tally.count(finding)).append(' ').append(finding.label);
+                List<String> examples = tally.examples(finding);
+                int shown = finding == Finding.OMITTED ? examples.size() : SHOWN_EXAMPLES;
+                examples.stream().limit(shown).forEach(key -> text.append("\n      ")
+                        .append(key));
+                text.append(tally.count(finding) > shown ? "\n      ..." : "");
+            }
+        }
+        notes.forEach(note -> text.append("\n  ").append(note));
+        print(type, text.toString(), tally, notes);
+    }
+
+    void copied(Tally tally) throws IOException {
+        print("copied", writes(tally), tally, List.of());
+    }
+
+    void following(Tally tally) throws IOException {
+        print("following", writes(tally) + omissions(tally) + "; waiting for changes", tally, List.of());
+    }
+
+    void verified(Tally tally) throws IOException {
+        print("verified", "the source and Store have the same " + size(tally) + omissions(tally), tally, List.of());
+    }
+
+    private static String omissions(Tally tally) {
+        return tally.count(Finding.OMITTED) == 0 ? "" : "; " + tally.count(Finding.OMITTED) + " cannot be copied";
+    }
+
+    private static String writes(Tally tally) {
+        return tally.count(Finding.MISSING) + " created, " + tally.count(Finding.DIFFERENT) + " updated, "
+                + tally.count(Finding.EXTRA) + " deleted";
+    }
+
+    private String size(Tally tally) {
+        return Text.count(tally.entries, noun, noun + "s") + " (" + Text.bytes(tally.bytes) + ")";
+    }
+
+    private void print(String type, String text, Tally tally, List<String> notes) throws IOException {
+        try {
+            context.println(json ? document(type, tally, notes) : type + ": " + text);
+            context.out().flush();
+        } catch (IOException e) {
+            // Other commands succeed on a closed pipe, but here the exit code 0 means that the copy is verified.
+            throw new IOException("cannot write to standard output; run the command again to resume", e);
+        }
+    }
+
+    private static String document(String type, Tally tally, List<String> notes) {
+        Json document = new Json()
+                .object()
+                .field("type", type)
+                .field("entries", tally.entries)
+                .field("bytes", tally.bytes);
+        for (Finding finding : Finding.values()) {
+            document.object(finding.name().toLowerCase(Locale.ROOT))
+                    .field("count", tally.count(finding))
+                    .array("examples");
+            tally.examples(finding).forEach(document::element);
+            document.endArray().endObject();
+        }
+        document.array("notes");
+        notes.forEach(document::element);
+        return document.endArray().endObject().take();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.store.cli.migration;
+
+import com.google.protobuf.ByteString;
+import dev.store.cli.call.BlockingClient;
+import java.util.List;
+
+/** A system to copy from. An implementation sends no request that changes data. */
+interface Source extends AutoCloseable {
+    /** Receives the data of a source. */
+    interface Sink {
+        void put(Entry entry);
+
+        /** Reports an entry that belongs to a lease or session. */
+        void ephemeral(ByteString key);
+
+        /** Reports persistent data that cannot be copied. */
+        void omit(ByteString key, String reason);
+    }
+
+    /** Receives the changes of a source. */
+    interface ChangeSink extends Sink {
+        void delete(ByteString key);
+
+        /** Writes the changes that were received so far. */
+        void flush();
+    }
+
+    /** Makes the first request, and returns whether the address leads to Store itself. */
+    boolean isStore(BlockingClient store);
+
+    /** Sentences for the plan about the state that no migration from this source copies. */
+    List<String> notes();
+
+    /** Delivers every entry once, and a znode before its children. The scan need not be a snapshot. */
+    void scan(Sink sink);
+
+    /** Delivers the changes since the start of the last scan. Returns when another scan is needed to find them. */
+    void follow(ChangeSink sink);
+
+    @Override
+    void close();
+}
