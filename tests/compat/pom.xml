@@ -51,6 +51,31 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ZooKeeper's client, which reads the result of a migration. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Needed only to compile, because ZooKeeper's classes carry these annotations. -->
+    <dependency>
+      <groupId>com.github.spotbugs</groupId>
+      <artifactId>spotbugs-annotations</artifactId>
+      <version>4.0.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The records of ZooKeeper's protocol, which the differential tests send on plain sockets. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

@@ -36,6 +36,12 @@
       <artifactId>slf4j-simple</artifactId>
       <version>2.0.17</version>
     </dependency>
+    <!-- The TLS port needs these classes, but not their native library. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <version>4.1.130.Final</version>
+    </dependency>
     <!-- The server needs these libraries, but does not bring them in itself. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>

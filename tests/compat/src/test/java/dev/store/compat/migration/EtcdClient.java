@@ -1,0 +1,115 @@
+package dev.store.compat.migration;
+
+import com.google.protobuf.ByteString;
+import dev.store.harness.Await;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** An etcd client on jetcd's stubs. */
+final class EtcdClient implements Client {
+    private final ManagedChannel connection;
+    private Channel channel;
+
+    EtcdClient(int port) {
+        connection = ManagedChannelBuilder.forAddress("127.0.0.1", port)
+                .usePlaintext()
+                .build();
+        channel = connection;
+    }
+
+    EtcdClient withToken(String token) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return this;
+    }
+
+    EtcdClient asRoot() {
+        return withToken(AuthGrpc.newBlockingStub(connection)
+                .withWaitForReady()
+                .withDeadlineAfter(Await.TIMEOUT)
+                .authenticate(AuthenticateRequest.newBuilder()
+                        .setName("root")
+                        .setPassword("root")
+                        .build())
+                .getToken());
+    }
+
+    private KVGrpc.KVBlockingStub keys() {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(Await.TIMEOUT);
+    }
+
+    @Override
+    public void put(String key, String value) {
+        keys().put(PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes(value))
+                .build());
+    }
+
+    void putWithLease(String key) {
+        long lease = LeaseGrpc.newBlockingStub(channel)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build())
+                .getID();
+        keys().put(PutRequest.newBuilder().setKey(bytes(key)).setLease(lease).build());
+    }
+
+    @Override
+    public void delete(String key) {
+        keys().deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
+    }
+
+    void compact() {
+        keys().compact(CompactionRequest.newBuilder()
+                .setRevision(Long.parseLong(state()))
+                .build());
+    }
+
+    @Override
+    public Map<String, String> read(String prefix) {
+        return range(prefix).getKvsList().stream()
+                .filter(entry -> entry.getLease() == 0)
+                .collect(Collectors.toMap(
+                        entry -> entry.getKey().toString(StandardCharsets.ISO_8859_1),
+                        entry -> entry.getValue().toString(StandardCharsets.ISO_8859_1)));
+    }
+
+    @Override
+    public String state() {
+        return Long.toString(range("none").getHeader().getRevision());
+    }
+
+    private RangeResponse range(String prefix) {
+        return keys().range(RangeRequest.newBuilder()
+                .setKey(bytes(prefix))
+                .setRangeEnd(bytes(prefix + "~"))
+                .build());
+    }
+
+    /** One byte for each character, so that a test can write invalid UTF-8. */
+    private static ByteString bytes(String text) {
+        return ByteString.copyFrom(text, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void close() {
+        connection.shutdownNow();
+    }
+}

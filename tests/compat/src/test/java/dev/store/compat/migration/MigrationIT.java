@@ -1,0 +1,302 @@
+package dev.store.compat.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.harness.Await;
+import dev.store.harness.ChildProcesses;
+import dev.store.harness.Distribution;
+import dev.store.harness.ExternalCommand;
+import dev.store.harness.ExternalCommand.Result;
+import dev.store.harness.ExternalCommand.Running;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code store migrate} against the real servers, and reads the result as their clients do. Each test has its own prefix. */
+class MigrationIT {
+    private static final String TLS = " --ca ca.pem --source-ca ca.pem --source-cert identity.pem";
+    private static final int KEYS = 300;
+
+    private static Path directory;
+    private static Servers servers;
+    private static ExternalCommand store;
+    private static String administrator;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        servers = new Servers(directory);
+        store = new ExternalCommand(
+                List.of(Distribution.find().command().toString()),
+                directory,
+                Map.of(
+                        "STORE_ENDPOINTS",
+                        "127.0.0.1:" + servers.store,
+                        "STORE_TIMEOUT",
+                        "60s",
+                        "STORE_CONFIG",
+                        directory.resolve("contexts.yaml").toString()));
+        servers.start();
+        administrator = createToken("administrator");
+        run(0, "role add narrow");
+        run(0, "role grant narrow read,write -n migrations");
+        run(0, "role grant narrow read etcd/narrow/ --prefix");
+        run(0, "role grant narrow write etcd/narrow/a --prefix");
+        createToken("narrow");
+        run(0, "access mode enforce --token @administrator");
+        Files.writeString(directory.resolve("etcd-user"), "\ufeffreader:secret\r\n");
+        Files.writeString(directory.resolve("zookeeper-user"), "app:secret\n");
+        Files.writeString(directory.resolve("wrong"), "reader:wrong");
+        ConsulClient consul = new ConsulClient(servers.consul, "root");
+        String policy = consul.create("acl/policy", """
+                {"Name": "reader", "Rules": "key_prefix \\"consul/\\" {policy = \\"read\\"} session_prefix \\"\\" {policy = \\"read\\"}"}
+                """, "ID");
+        Files.writeString(
+                directory.resolve("consul-user"),
+                consul.create("acl/token", "{\"Policies\": [{\"ID\": \"" + policy + "\"}]}", "SecretID"));
+    }
+
+    @AfterAll
+    static void stop() {
+        store.close();
+        servers.close();
+    }
+
+    @Test
+    void etcdIsCopiedUnderWritesByAUserThatCanOnlyRead() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            source.put("etcd/live/large", "x".repeat(1_400_000));
+            source.put("etcd/live/binary\0ÿ", "\0ÿ");
+            source.putWithLease("etcd/live/leased");
+            assertThat(switchOver("etcd", servers.etcdTls, "etcd/live/", source, target))
+                    .contains("1 ephemeral, not copied");
+        }
+    }
+
+    @Test
+    void consulIsCopiedUnderWritesWithItsFlagsByATokenThatCanOnlyRead() {
+        ConsulClient source = new ConsulClient(servers.consul, "root");
+        source.put("consul/live/directory/", "");
+        source.put("consul/live/a%20b%3F%C3%A4", "x".repeat(512 * 1024));
+        assertThat(switchOver(
+                        "consul",
+                        servers.consulTls,
+                        "consul/live/",
+                        source,
+                        new ConsulClient(servers.store, administrator)))
+                .contains("Consul may hide keys");
+    }
+
+    @Test
+    void zooKeeperIsCopiedUnderWritesWithItsAclsAndSequenceCounters() {
+        try (ZooKeeperClient source = new ZooKeeperClient(servers.zooKeeper, "app:secret");
+                ZooKeeperClient target = new ZooKeeperClient(servers.storeZooKeeper, "store-token:" + administrator)) {
+            source.create("/live", CreateMode.PERSISTENT, ZooKeeperClient.OPEN);
+            source.create("/live/queue", CreateMode.CONTAINER, ZooKeeperClient.CREATOR);
+            source.create("/live/queue/n-", CreateMode.EPHEMERAL_SEQUENTIAL, ZooKeeperClient.OPEN);
+            source.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN);
+            source.delete(source.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN));
+            assertThat(switchOver("zookeeper", servers.zooKeeperTls, "/live/", source, target))
+                    .contains("1 ephemeral, not copied");
+            assertThat(target.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN))
+                    .endsWith("n-0000000003");
+        }
+    }
+
+    /** Follows the guide, with a kill in between. Returns the output of the final run. */
+    private static String switchOver(String system, int tlsPort, String prefix, Client source, Client target) {
+        String command = migrate(system, tlsPort, prefix) + TLS;
+        IntStream.range(0, KEYS).forEach(i -> source.put(prefix + i, "first" + i));
+        Random random = new Random(Long.getLong("store.seed", 1));
+        Running killed = store.start(Servers.words(command + " --follow"));
+        writeUntil(killed, source, prefix, random, () -> !target.read(prefix).isEmpty());
+        killed.process().destroyForcibly().onExit().join();
+
+        Running resumed = store.start(Servers.words(command + " --follow"));
+        writeUntil(resumed, source, prefix, random, () -> resumed.printed().contains("waiting for changes"));
+        source.put(prefix + "late", "value");
+        source.delete(prefix + 0);
+        awaitEqual(resumed, source, target, prefix);
+        resumed.process().destroy();
+        resumed.end();
+
+        source.put(prefix + "last", "value");
+        source.delete(prefix + "late");
+        String sourceState = source.state();
+        String output = run(0, command);
+        assertThat(output)
+                .contains(
+                        "1 created, 0 updated, 1 deleted",
+                        "verified: the source and Store have the same "
+                                + source.read(prefix).size() + " ");
+        assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
+
+        target.put(prefix + "last", "written after the switch");
+        Map<String, String> switched = target.read(prefix);
+        assertThat(run(5, command)).contains("another client has changed the data in Store");
+        assertThat(target.read(prefix)).isEqualTo(switched);
+        assertThat(source.state()).isEqualTo(sourceState);
+        return output;
+    }
+
+    private static void writeUntil(
+            Running migration, Client source, String prefix, Random random, BooleanSupplier done) {
+        await(migration, () -> {
+            source.put(prefix + random.nextInt(KEYS), "value" + random.nextInt());
+            source.put(prefix + random.nextInt(KEYS), "value" + random.nextInt());
+            source.delete(prefix + random.nextInt(KEYS));
+            return done.getAsBoolean();
+        });
+    }
+
+    @Test
+    void followSurvivesARestartAndACompactionButNeverOverwritesAnotherClient() throws IOException {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            source.put("etcd/gap/old", "1");
+            Running migration = store.start(Servers.words(migrate("etcd", servers.etcd, "etcd/gap/") + " --follow"));
+            await(migration, () -> migration.printed().contains("waiting for changes"));
+            ChildProcesses.signal(migration.process().pid(), "STOP");
+            servers.restartEtcd();
+            source.asRoot().delete("etcd/gap/old");
+            source.put("etcd/gap/new", "1");
+            source.compact();
+            ChildProcesses.signal(migration.process().pid(), "CONT");
+            awaitEqual(migration, source, target, "etcd/gap/");
+
+            target.put("etcd/gap/new", "the application's");
+            source.put("etcd/gap/new", "2");
+            assertThat(migration.end().exitCode()).as(migration.printed()).isEqualTo(5);
+            assertThat(target.read("etcd/gap/")).isEqualTo(Map.of("etcd/gap/new", "the application's"));
+        }
+    }
+
+    @Test
+    void aCopyThatANarrowRoleStopsHalfwayIsResumed() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            // Each of these values fills a transaction.
+            source.put("etcd/narrow/a", "x".repeat(300_000));
+            source.put("etcd/narrow/b", "x".repeat(300_000));
+            String command = migrate("etcd", servers.etcd, "etcd/narrow/");
+            run(7, command.replace("@administrator", "@narrow"));
+            assertThat(target.read("etcd/narrow/").keySet()).containsExactly("etcd/narrow/a");
+
+            source.put("etcd/narrow/oversized\033", "x".repeat(2_000_000));
+            assertThat(run(0, command + " --allow-incomplete"))
+                    .contains("1 created", "2000000 bytes", "1 cannot be copied")
+                    .doesNotContain("\033");
+        }
+    }
+
+    @Test
+    void aTargetWithOtherDataIsRefusedAndAnEmptiedSourceDeletesNothing() {
+        ConsulClient source = new ConsulClient(servers.consul, "root");
+        ConsulClient target = new ConsulClient(servers.store, administrator);
+        for (String behavior : List.of("release", "delete")) {
+            String session = source.create("session/create", "{\"Behavior\": \"" + behavior + "\"}", "ID");
+            source.send("PUT", "kv/consul/used/" + behavior + "?acquire=" + session, "held");
+        }
+        String command = migrate("consul", servers.consul, "consul/used/");
+        target.put("consul/used/own", "value");
+        assertThat(run(5, command)).contains("the target is not empty");
+        assertThat(run(8, command + " --dry-run -o json"))
+                .contains("\"extra\":{\"count\":1,\"examples\":[\"consul/used/own\"]}");
+        assertThat(target.read("consul/used/")).containsOnlyKeys("consul/used/own");
+
+        target.delete("consul/used/own");
+        run(0, command);
+        assertThat(run(5, command.replace(" --source-credential consul-user", "")))
+                .contains("hides it");
+        assertThat(target.read("consul/used/")).containsOnlyKeys("consul/used/release");
+    }
+
+    @Test
+    void znodesThatCannotBeCopiedStopTheMigrationBeforeItWrites() {
+        try (ZooKeeperClient source = new ZooKeeperClient(servers.zooKeeper, "app:secret");
+                ZooKeeperClient target = new ZooKeeperClient(servers.storeZooKeeper, "store-token:" + administrator)) {
+            source.create("/acl", CreateMode.PERSISTENT, ZooKeeperClient.OPEN);
+            source.create("/acl/secret", CreateMode.PERSISTENT, ZooKeeperClient.CREATOR);
+            source.create(
+                    "/acl/masked",
+                    CreateMode.PERSISTENT,
+                    ZooKeeperClient.CREATOR,
+                    new ACL(1, ZooKeeperClient.OPEN.getId()));
+            source.create(
+                    "/acl/kerberos", CreateMode.PERSISTENT, ZooKeeperClient.OPEN, new ACL(31, new Id("sasl", "kafka")));
+            assertThat(run(
+                            5,
+                            migrate("zookeeper", servers.zooKeeper, "/acl").replace("zookeeper-user", "wrong")
+                                    + " --max-sequence 2"))
+                    .contains(
+                            "/acl/secret: the credential may not read it",
+                            "/acl/masked: its ACL is hidden",
+                            "scheme sasl",
+                            "sequence counter 3");
+            assertThat(target.read("/acl/")).isEmpty();
+        }
+    }
+
+    @Test
+    void wrongAddressesAndCredentialsAreNamed() {
+        assertThat(run(7, migrate("etcd", servers.etcd, "etcd/").replace("etcd-user", "wrong")))
+                .contains("invalid user ID or password");
+        assertThat(run(3, migrate("consul", servers.etcd, "none/"))).contains("consul at 127.0.0.1:" + servers.etcd);
+        assertThat(run(2, migrate("consul", servers.store, "none/").replace("consul-user", "administrator")))
+                .contains("is a member of Store");
+        assertThat(run(
+                        2,
+                        "migrate from zookeeper 127.0.0.1:" + servers.storeZooKeeper + " --target 127.0.0.1:"
+                                + servers.zooKeeper))
+                .contains("is not Store's ZooKeeper port");
+    }
+
+    private static String migrate(String system, int port, String prefix) {
+        return "migrate from %s 127.0.0.1:%d --prefix %s --token @administrator --source-credential %s-user"
+                        .formatted(system, port, prefix, system)
+                + (system.equals("zookeeper") ? " --target 127.0.0.1:" + servers.storeZooKeeper : "");
+    }
+
+    private static void awaitEqual(Running migration, Client source, Client target, String prefix) {
+        Map<String, String> expected = source.read(prefix);
+        await(migration, () -> target.read(prefix).equals(expected));
+    }
+
+    private static void await(Running migration, BooleanSupplier done) {
+        Await.until(
+                Await.TIMEOUT,
+                "progress of the migration",
+                () -> !migration.process().isAlive() || done.getAsBoolean());
+        assertThat(migration.process().isAlive()).as(migration.printed()).isTrue();
+    }
+
+    /** Creates a token with one role, and saves it in a file of that name. */
+    private static String createToken(String role) throws IOException {
+        String token = run(0, "token create " + role + " --role " + role)
+                .lines()
+                .filter(line -> line.matches("\\S+"))
+                .findFirst()
+                .orElseThrow();
+        Files.writeString(directory.resolve(role), token);
+        return token;
+    }
+
+    private static String run(int exitCode, String command) {
+        Result result = store.run(Servers.words(command));
+        assertThat(result.exitCode()).as("%s: %s", command, result.output()).isEqualTo(exitCode);
+        return result.output();
+    }
+}
