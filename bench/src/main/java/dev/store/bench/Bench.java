@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
             XdsCommand.class,
             DnsCommand.class,
             ConsulCommand.class,
+            MigrateCommand.class,
             InterfacesCommand.class
         })
 public final class Bench {
