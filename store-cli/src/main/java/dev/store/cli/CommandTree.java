@@ -28,6 +28,7 @@ import dev.store.cli.locks.SemaphoreCommand;
 import dev.store.cli.members.DoctorCommand;
 import dev.store.cli.members.MemberCommands;
 import dev.store.cli.members.StatusCommand;
+import dev.store.cli.migration.MigrateCommands;
 import dev.store.cli.namespaces.NamespaceCommands;
 import dev.store.cli.programs.ExecCommand;
 import dev.store.cli.programs.RenderCommand;
@@ -120,6 +121,7 @@ final class CommandTree {
         all.put("doctor", DoctorCommand::new);
         all.put("snapshot", SnapshotCommands::tree);
         all.put("backup", BackupCommands::tree);
+        all.put("migrate", MigrateCommands::tree);
         all.put("login", LoginCommand::new);
         all.put("passwd", PasswdCommand::new);
         all.put("logout", LogoutCommand::new);
