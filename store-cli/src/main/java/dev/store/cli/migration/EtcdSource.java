@@ -42,9 +42,9 @@ final class EtcdSource implements Source {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final int FIRST_PAGE_KEYS = 16;
     /** etcd counts all remaining keys for each page, so small pages are slow. */
-    private static final int PAGE_KEYS = 5_000;
+    private static final int PAGE_KEYS = 30_000;
 
-    private static final int PAGE_BYTES = 4 * 1024 * 1024;
+    private static final int PAGE_BYTES = 8 * 1024 * 1024;
     private static final int RESPONSE_BYTES = 32 * 1024 * 1024;
     private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -246,6 +246,9 @@ final class EtcdSource implements Source {
     private LocalFailure failure(Status status) {
         String reason = Objects.requireNonNullElse(
                 status.getDescription(), status.getCode().name());
+        if (reason.endsWith("user name is empty")) {
+            return server.denied("requires authentication; pass --source-credential FILE");
+        }
         Throwable cause = status.getCause();
         if (cause == null) {
             return isDenial(status) ? server.denied(reason) : server.unavailable(reason);

@@ -151,7 +151,11 @@ final class MigrateFrom extends CallCommand {
             return token == null ? "" : "store-token:" + token;
         };
         return new Server(
-                "Store", port, store.tls(), Objects.requireNonNullElse(store.serverName(), port.host()), digest, (int)
-                        cluster.timeoutMillis());
+                "Store (--target)",
+                port,
+                store.tls(),
+                Objects.requireNonNullElse(store.serverName(), port.host()),
+                digest,
+                (int) cluster.timeoutMillis());
     }
 }

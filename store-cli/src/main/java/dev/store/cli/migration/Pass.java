@@ -89,6 +89,19 @@ final class Pass implements Source.Sink {
         tally.add(Finding.EPHEMERAL, key, "");
     }
 
+    /** ZooKeeper accepts any password, so a typing error would otherwise delete the copies of protected znodes. */
+    @Override
+    public void hidden(ByteString key, String reason) {
+        if (mirror.get(key) != null) {
+            throw new LocalFailure(
+                    "PERMISSION_DENIED",
+                    "cannot compare " + Report.printable(key) + " with its copy: " + reason,
+                    "The copy in Store was kept. Check --source-credential.",
+                    ExitCode.DENIED);
+        }
+        omit(key, reason);
+    }
+
     @Override
     public void omit(ByteString key, String reason) {
         tally.add(Finding.OMITTED, key, reason);

@@ -69,6 +69,7 @@ final class Report {
                 text.append(tally.count(finding) > shown ? "\n      ..." : "");
             }
         }
+        text.append(tally.differences() == 0 ? "\n  no differences" : "");
         notes.forEach(note -> text.append("\n  ").append(note));
         print(type, text.toString(), tally, notes);
     }

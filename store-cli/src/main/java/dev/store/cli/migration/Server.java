@@ -37,8 +37,8 @@ record Server(
         } catch (IllegalArgumentException e) {
             // Reported below, together with the invalid host names.
         }
-        throw new IllegalArgumentException(
-                argument + ": invalid (expected: one HOST:PORT, without a path or credentials)");
+        throw new IllegalArgumentException(argument
+                + ": invalid (expected: one HOST:PORT, without a path or credentials; give a path as --prefix)");
     }
 
     /** The timeout of large requests. The first request has the shorter one, so that a wrong address fails quickly. */

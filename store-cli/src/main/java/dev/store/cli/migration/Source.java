@@ -15,6 +15,11 @@ interface Source extends AutoCloseable {
 
         /** Reports persistent data that cannot be copied. */
         void omit(ByteString key, String reason);
+
+        /** Reports an entry that exists, but that the credential may not read completely. */
+        default void hidden(ByteString key, String reason) {
+            omit(key, reason);
+        }
     }
 
     /** Receives the changes of a source. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts a znode's ACL to and from the attributes of an {@link Entry}: one line of "PERMISSIONS:SCHEME:ID" for each grant. */
 final class ZnodeAcls {
+    static final String HIDDEN = "its ACL is hidden without the permission ADMIN";
     private static final String OPEN = "31:world:anyone";
 
     private ZnodeAcls() {}
@@ -24,7 +25,7 @@ final class ZnodeAcls {
                 return "Store lacks the ACL scheme " + Report.printable(Input.bytes(scheme));
             }
             if (scheme.equals("digest") && id.endsWith(":x")) {
-                return "its ACL is hidden without the permission ADMIN";
+                return HIDDEN;
             }
             if (!id.matches(".{0,1024}") || acl.size() > Limits.ZNODE_ACL_ENTRIES) {
                 return "its ACL is too large, or has a line break";

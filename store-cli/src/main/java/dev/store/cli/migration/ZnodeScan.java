@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks a subtree of ZooKeeper or Store, parents first. A znode that cannot be copied is skipped with its descendants. */
 final class ZnodeScan {
+    static final String UNREADABLE = "the credential may not read it";
+
     private static final int GET_DATA = 4;
     private static final int GET_ACL = 6;
     private static final int GET_CHILDREN = 8;
@@ -66,7 +68,7 @@ final class ZnodeScan {
 
     /** The number of children ever created. The cversion counts creations and deletions, and may have overflowed. */
     static long sequence(Stat stat) {
-        return (stat.getCversion() + stat.getNumChildren()) >>> 1;
+        return Integer.toUnsignedLong(stat.getCversion() + stat.getNumChildren()) / 2;
     }
 
     /** Combines the versions of the ACL and the data. */
@@ -105,7 +107,7 @@ final class ZnodeScan {
                 return;
             }
             if (response.error() == ZooKeeperConnection.NO_AUTH) {
-                omitted.accept(key, "the credential may not read it");
+                omitted.accept(key, UNREADABLE);
                 return;
             }
             connection.requireOk(response, path);

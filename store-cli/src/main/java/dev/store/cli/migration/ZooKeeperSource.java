@@ -47,7 +47,12 @@ final class ZooKeeperSource implements Source {
         if (key.toStringUtf8().equals(root)) {
             throw server.denied("cannot copy " + root + ": " + reason);
         }
-        sink.omit(key, reason + " (affects the whole subtree)");
+        String explained = reason + " (affects the whole subtree)";
+        if (reason.equals(ZnodeScan.UNREADABLE) || reason.equals(ZnodeAcls.HIDDEN)) {
+            sink.hidden(key, explained);
+        } else {
+            sink.omit(key, explained);
+        }
     }
 
     private void deliver(Entry entry, Source.Sink sink) {

@@ -247,6 +247,11 @@ class MigrationIT {
                             "scheme sasl",
                             "sequence counter 3");
             assertThat(target.read("/acl/")).isEmpty();
+
+            String incomplete = migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete";
+            run(0, incomplete);
+            assertThat(run(7, incomplete.replace("zookeeper-user", "wrong"))).contains("The copy in Store was kept");
+            assertThat(target.read("/acl/")).hasSize(2);
         }
     }
 
