@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             MicroCommand.class,
             SecurityCommand.class,
+            BackupCommand.class,
             XdsCommand.class,
             DnsCommand.class,
             ConsulCommand.class,

@@ -28,6 +28,9 @@ public final class LocalCluster extends Cluster {
 
     private ClientCredentials administrator = ClientCredentials.NONE;
 
+    /** The section {@code backup} of the settings files. */
+    private String backupYaml = "";
+
     private LocalCluster(Path program, int voters, int learners, boolean secure, String jvmOptions, boolean zookeeper) {
         super(voters + learners, zookeeper ? 3 : 2);
         this.zookeeper = zookeeper;
@@ -107,6 +110,19 @@ public final class LocalCluster extends Cluster {
         return administrator;
     }
 
+    public Path settingsFile(int node) {
+        return directory().resolve(name(node)).resolve("store.yaml");
+    }
+
+    /** Restarts all nodes with these settings of the section {@code backup}, by their dotted names. */
+    public void restartWith(Map<String, String> backup) {
+        backupYaml = backup.isEmpty() ? "" : "backup:\n";
+        backup.forEach((name, value) -> backupYaml += name.replace("backup.", "  ") + ": \"" + value + "\"\n");
+        stop();
+        launch();
+        awaitReady();
+    }
+
     /** Creates a token that has one role, and is named after it. */
     public String createToken(String role) {
         String output = store("token", "create", role, "--role", role);
@@ -172,7 +188,7 @@ public final class LocalCluster extends Cluster {
         if (zookeeper) {
             yaml += "zookeeper:\n  listen: \"" + endpoints().get(node) + "\"\n";
         }
-        Path config = Files.writeString(own.resolve("store.yaml"), yaml);
+        Path config = Files.writeString(settingsFile(node), yaml + backupYaml);
         Map<String, String> environment = new HashMap<>();
         if (!jvmOptions.isEmpty()) {
             environment.put("STORE_SERVER_JVM_OPTS", jvmOptions);
