@@ -75,7 +75,12 @@ final class NodeProcess {
     static boolean isInherited(String variable) {
         return !variable.startsWith("STORE_")
                 || variable.startsWith("STORE_ADAPTER")
-                || List.of("STORE_SERVER_JVM_OPTS", "STORE_TRAINING", "STORE_JIT", "STORE_NODE_WARM_UP")
+                || List.of(
+                                "STORE_SERVER_JVM_OPTS",
+                                "STORE_TRAINING",
+                                "STORE_JIT",
+                                "STORE_NODE_WARM_UP",
+                                "STORE_CLUSTER_MAX_FEATURE_LEVEL")
                         .contains(variable);
     }
 

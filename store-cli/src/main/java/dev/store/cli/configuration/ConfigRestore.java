@@ -50,7 +50,7 @@ public final class ConfigRestore implements RestorePlan {
             return secrets;
         }
 
-        /** @param selected whether the restore includes configuration */
+        /** Checks the names, given whether the restore includes configuration. */
         public void validate(boolean selected) {
             var unused = selection().groupsToRead();
             for (String secret : secrets) {

@@ -118,7 +118,7 @@ final class Checklist {
                 report.warn(
                         FAILURE_TOLERANCE,
                         "members that lose their disks could found a second cluster",
-                        "Set cluster.founding: never.",
+                        "Set cluster.founding: never. Remove it again before a rollback to 0.2.0.",
                         probe.name());
             }
         }
@@ -216,6 +216,16 @@ final class Checklist {
     }
 
     private void backups() {
+        for (MemberProbe probe : cluster.probes()) {
+            if (probe.status().getRole() == MemberRole.MEMBER_ROLE_LEADER
+                    && !probe.status().hasFeatureLevel()) {
+                report.warn(
+                        BACKUPS,
+                        "the leader's version saves no continuous backup",
+                        "Upgrade it, or run `store member transfer-leader`. Until then, use store-backup.timer.",
+                        probe.name());
+            }
+        }
         for (MemberProbe probe : withSettings(BACKUPS)) {
             if (probe.isVoter() && probe.setting("backup.target").isEmpty()) {
                 report.warn(
@@ -312,7 +322,9 @@ final class Checklist {
 
     /** All members have the same data, so one complete check is enough. */
     private void storedData() {
-        if (cluster.probes().stream().noneMatch(probe -> probe.details().getStoredDataChecked())) {
+        if (!cluster.hasLeader()) {
+            report.unchecked(STORED_DATA, "the cluster has no leader", "Run this again when a leader responds.");
+        } else if (cluster.probes().stream().noneMatch(probe -> probe.details().getStoredDataChecked())) {
             for (MemberProbe probe : withDetails(STORED_DATA)) {
                 report.unchecked(
                         STORED_DATA,

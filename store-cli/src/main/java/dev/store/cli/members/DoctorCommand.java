@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         header = "Check the cluster against the production checklist.",
         description = {
             "Asks every member, changes nothing, and says what to do about each finding. The exit code is 1 if there is a finding"
-                    + " or a check could not be made, and 3 if no member responds or knows a leader."
+                    + " or a check could not be made, and 3 if no member responds or the cluster has no leader."
         },
         footer = {
             "",

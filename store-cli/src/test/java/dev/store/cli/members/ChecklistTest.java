@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.DiagnoseResponse;
+import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.StatusResponse;
@@ -26,6 +27,7 @@ class ChecklistTest {
         return StatusResponse.newBuilder()
                 .setName("n1")
                 .setLeader("n2")
+                .setFeatureLevel(FeatureLevelStatus.getDefaultInstance())
                 .setTls(TlsFigures.newBuilder().setMode("require"));
     }
 
@@ -104,6 +106,13 @@ class ChecklistTest {
                         "the version differs",
                         "allows no rollback");
         assertThat(report.passed()).isFalse();
+    }
+
+    @Test
+    void aLeaderOfAnEarlierVersionStopsTheBackup() {
+        status.setRole(MemberRole.MEMBER_ROLE_LEADER).clearFeatureLevel();
+
+        assertThat(check()).contains("n1: the leader's version saves no continuous backup");
     }
 
     @Test

@@ -31,7 +31,7 @@ public record BackupSettings(
         Optional<Path> keyFile,
         S3 s3) {
 
-    /** @param endpoint the server's URL; empty for Amazon S3 */
+    /** The access to a bucket. An empty endpoint stands for Amazon S3. */
     public record S3(String endpoint, String region, Optional<Path> credentialsFile, Optional<Path> caFile) {}
 
     static final SettingsSection SECTION = new SettingsSection("backup");

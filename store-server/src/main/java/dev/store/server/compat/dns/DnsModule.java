@@ -58,7 +58,7 @@ public final class DnsModule implements ServerModule {
             if (settings.chosen()) {
                 throw e;
             }
-            LOG.info("DNS is disabled: {} (set dns.listen to another address, or to none)", e.getMessage());
+            LOG.info("DNS is disabled: {} (set dns.listen to another address, or to \"\")", e.getMessage());
         }
     }
 

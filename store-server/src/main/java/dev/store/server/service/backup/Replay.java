@@ -39,7 +39,7 @@ public final class Replay {
         this.moment = moment;
     }
 
-    /** @param scratch a directory for the state, which the caller deletes */
+    /** Rebuilds the state in a scratch directory, which the caller deletes. */
     public Rebuilt run(Path scratch, Consumer<String> warnings) throws IOException {
         Path directory = scratch.resolve("state");
         RocksFormat format = new RocksFormat(scratch.resolve("native"));
