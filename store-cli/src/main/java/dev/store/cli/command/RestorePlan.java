@@ -6,7 +6,7 @@ import java.io.IOException;
 /** The writes that return one kind of data to its state in a backup. Each method prints text, or adds fields to a JSON document. */
 public interface RestorePlan {
 
-    /** Whether the backup has any of the selected data. */
+    /** Whether the backup has data for each selected group or prefix. */
     boolean hasSource();
 
     /** Whether there is nothing to write. */

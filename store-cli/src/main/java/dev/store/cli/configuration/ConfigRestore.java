@@ -151,7 +151,7 @@ public final class ConfigRestore implements RestorePlan {
 
     @Override
     public boolean hasSource() {
-        return !plan.source.groups().isEmpty();
+        return !plan.source.groups().isEmpty() && plan.source.groups().containsAll(groups);
     }
 
     @Override

@@ -95,12 +95,14 @@ final class BackupRestore extends CallCommand {
         try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context));
                 BlockingClient writer = blockingClient()) {
             backup.run(context, tool, "export", part.select(request(), namespace()));
-            if (from == null && !tool.result("cluster").equals(Long.toString(clusterId))) {
+            // With --from and another name, the user has asked for the data of another cluster.
+            boolean own = tool.result("history").startsWith(tool.result("cluster-name") + "/");
+            if (own && !tool.result("cluster").equals(Long.toString(clusterId))) {
                 throw new LocalFailure(
                         "BACKUP_OTHER_CLUSTER",
                         "the backup " + tool.result("history") + " is from another cluster than the one at "
                                 + client.endpoint(),
-                        "Nothing was changed. Check the context and --endpoints, or name the backup with --from.",
+                        "Nothing was changed. Check the context and --endpoints, or pass --from and --set cluster.name=TARGET.",
                         ExitCode.CONFLICT);
             }
             return part.run(this, writer, tool, title(tool), fields(tool));

@@ -111,10 +111,10 @@ final class PartialRestore {
         if (includesKeys()) {
             plans.add(new KeyRestore(command, client, keyPrefix(), tool.file(""), prune));
         }
-        if (plans.stream().noneMatch(RestorePlan::hasSource)) {
+        if (plans.stream().filter(RestorePlan::hasSource).count() < (hasSelection() ? plans.size() : 1)) {
             throw new LocalFailure(
                     "BACKUP_NOT_FOUND",
-                    title + " has none of the selected data in " + target,
+                    title + " has no data for a selection in " + target,
                     "Nothing was changed. To only delete data, use `store del` or `store config delete`.",
                     ExitCode.NO);
         }

@@ -143,6 +143,7 @@ final class BackupTool {
     private Keyspace rebuild(Replay replay, Path scratch) throws IOException {
         Replay.Rebuilt rebuilt = replay.run(scratch, this::warn);
         result.setProperty("history", rebuilt.history());
+        result.setProperty("cluster-name", settings.cluster().name());
         result.setProperty("cluster", Long.toString(rebuilt.clusterId()));
         result.setProperty("revision", Long.toString(rebuilt.state().revision()));
         result.setProperty("time", Long.toString(rebuilt.state().wallTimeMs()));

@@ -37,13 +37,9 @@ public final class StateRestore implements Closeable {
 
     /** Makes the state the member's first snapshot, and closes it. */
     public void install(Keyspace state, String member, UUID groupId, Clock clock) throws IOException {
-        // Founders recognize each other by this index. It counts the revisions too, because one entry holds many, and
-        // members
-        // that were restored to different ones must refuse each other.
-        long index = state.applied().index()
-                + 1
-                + state.revision()
-                - state.incarnation().firstRevision();
+        // Founders recognize each other by this index. It depends on the state's hash, because a restore can stop
+        // anywhere within an entry, and members with different states must refuse each other.
+        long index = state.applied().index() + 1 + (state.appliedState().hash() & 0xfffff);
         long revision = state.revision();
         Path snapshot = SnapshotRestore.snapshotDirectory(directory, index);
         try (state) {

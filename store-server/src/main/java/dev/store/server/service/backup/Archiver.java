@@ -104,9 +104,10 @@ final class Archiver {
         long appliedIndex = source.applied().position().index();
         Catalog catalog = archive.catalog();
         List<Window> windows = catalog.windows();
-        base = null;
-        changes = null;
-        if (!windows.isEmpty()) {
+        if (windows.isEmpty()) {
+            base = null;
+            changes = null;
+        } else {
             Window window = windows.get(windows.size() - 1);
             awaitAcknowledgedWrites();
             ForkCheck.require(archive, window, source);

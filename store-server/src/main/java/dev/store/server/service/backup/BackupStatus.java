@@ -90,7 +90,8 @@ final class BackupStatus {
         metrics.gauge(
                         "store_backup_last_success_timestamp_seconds",
                         "Latest moment that this member knows to be restorable from the continuous backup; 0 if it knows none.",
-                        restorableMs / 1e3)
+                        // A time from a clock that was ahead would suppress the alert.
+                        restorableMs > System.currentTimeMillis() + 60_000 ? 0 : restorableMs / 1e3)
                 .gauge(
                         "store_backup_last_snapshot_timestamp_seconds",
                         "Time of the latest verified snapshot that this member knows in the continuous backup.",

@@ -1,7 +1,6 @@
 package dev.store.server.service.backup;
 
 import dev.store.api.files.FileAccess;
-import dev.store.api.files.PrivateFiles;
 import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -9,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,8 @@ record DirectoryTarget(Path root) implements Target {
         if (!directory.equals(root) && !Files.isDirectory(directory)) {
             Path parent = Objects.requireNonNull(directory.getParent());
             create(parent);
-            PrivateFiles.createDirectory(directory);
+            Files.createDirectory(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             Directories.syncOne(parent);
         }
     }
@@ -76,9 +78,13 @@ record DirectoryTarget(Path root) implements Target {
         }
         try (DirectoryStream<Path> children = Files.newDirectoryStream(parent)) {
             for (Path child : children) {
-                visitor.accept(
-                        child.getFileName() + (Files.isDirectory(child) ? "/" : ""),
-                        child.toFile().length());
+                try {
+                    BasicFileAttributes file = Files.readAttributes(child, BasicFileAttributes.class);
+                    visitor.accept(child.getFileName() + (file.isDirectory() ? "/" : ""), file.size());
+                } catch (NoSuchFileException e) {
+                    // It was deleted meanwhile. Any other error must fail the listing, from which the retention
+                    // decides.
+                }
             }
         }
     }

@@ -16,12 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForkCheck {
 
+    /** The object that keeps the backup stopped after the log, and with it the evidence, is purged. */
+    static final String MARKER = "forked";
+
     private ForkCheck() {}
 
     /** Fails unless the log continues a window. The member must have applied all committed entries. */
     static void require(Archive archive, Window window, BackupSource source) throws IOException {
         LogPosition applied = source.applied().position();
-        if (applied.index() < window.lastIndex() || !hasEntry(source, applied, lastEntry(archive, window))) {
+        boolean marked = archive.target().get(archive.path(MARKER)) != null;
+        if (marked || applied.index() < window.lastIndex() || !hasEntry(source, applied, lastEntry(archive, window))) {
+            if (!marked) {
+                archive.write(MARKER, new byte[0]);
+            }
             throw new IOException(
                     "the backup has writes that this cluster lacks, as after a start on old disks; restore the backup,"
                             + " or move " + archive.history() + " out of the target to start a new one");

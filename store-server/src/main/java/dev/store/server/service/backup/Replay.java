@@ -12,6 +12,7 @@ import dev.store.raft.v1.BackupEntry;
 import dev.store.raft.v1.LogBatch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -47,6 +48,10 @@ public final class Replay {
         StoredKeyspace state = format.open(directory);
         try {
             applyChanges(state);
+            if (state.wallTimeMs() > moment.timeMs()) {
+                warnings.accept("a leader's clock was wrong: the state has a write of "
+                        + Instant.ofEpochMilli(state.wallTimeMs()) + "; check the data, or restore a revision");
+            }
             return new Rebuilt(state, archive.history(), clusterId);
         } catch (IOException | RuntimeException e) {
             state.close();

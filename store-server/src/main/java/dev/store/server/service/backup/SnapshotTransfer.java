@@ -48,6 +48,9 @@ final class SnapshotTransfer {
                     .setName(file.getFileName().toString())
                     .setSizeBytes(size));
         }
+        if (!archive.isCurrent(prefix + 0)) {
+            throw new IOException("the key or the target changed during the upload");
+        }
         archive.writeVerified(
                 new SnapshotName(state.index(), timeMs, state.revision(), parts).name(),
                 manifest.build().toByteArray());

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
 import dev.store.raft.BackupSource;
+import dev.store.raft.consensus.snapshot.SnapshotStore;
+import dev.store.raft.consensus.snapshot.StateRestore;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.Keyspace;
@@ -23,10 +25,12 @@ import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +121,7 @@ class ReplayTest {
         assertThat(keysAt("1970-01-01T00:00:50Z"))
                 .as("stamped by a clock that had jumped ahead")
                 .isEqualTo("ade");
+        assertThat(warnings).singleElement().asString().contains("clock was wrong");
     }
 
     @Test
@@ -135,13 +140,34 @@ class ReplayTest {
         ForkCheck.require(archive, window, log);
         try (RecordedLog fork = new RecordedLog(other)) {
             for (int i = 0; i < 8; i++) {
+                archive.delete(ForkCheck.MARKER);
                 fork.append(60_000 + i, false, put("f" + i, 0));
                 assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
                         .hasMessageContaining("old disks");
             }
+            assertThatThrownBy(() -> ForkCheck.require(archive, window, log))
+                    .as("the marker lasts")
+                    .isInstanceOf(IOException.class);
             new ChangesUpload(archive, fork, "", 3).upload(fork.applied(), 70_000);
         }
         assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("another state");
+    }
+
+    @Test
+    void onlyFoundersWithTheSameStateGetTheSameIndex() throws IOException {
+        List<String> snapshots = new ArrayList<>();
+        for (String revision : List.of("2", "2", "3")) {
+            Path data = Files.createTempDirectory(directory, "");
+            try (StateRestore restore = new StateRestore(data)) {
+                Keyspace state = backups()
+                        .find("shop", Moment.parse(revision))
+                        .run(restore.scratch(), warnings::add)
+                        .state();
+                restore.install(state, "n1", new UUID(1, 1), Clock.systemUTC());
+            }
+            snapshots.add(SnapshotStore.list(data).get(0).getFileName().toString());
+        }
+        assertThat(snapshots.get(0)).isEqualTo(snapshots.get(1)).isNotEqualTo(snapshots.get(2));
     }
 
     @Test

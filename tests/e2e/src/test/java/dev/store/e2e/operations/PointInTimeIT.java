@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,9 +40,15 @@ class PointInTimeIT {
     @TempDir
     Path directory;
 
+    @AutoClose
     private S3Server s3;
+
+    @AutoClose
     private Cluster cluster;
+
+    @AutoClose
     private StoreClient client;
+
     private StoreCommand store;
 
     @BeforeEach
@@ -71,13 +77,6 @@ class PointInTimeIT {
         awaitBackup();
     }
 
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-        s3.close();
-    }
-
     @Test
     void aTeamUndoesItsMistakeAndThenTheClusterGoesBack() {
         run(
@@ -103,6 +102,8 @@ class PointInTimeIT {
                         "1 newer",
                         "--yes")
                 .doesNotContain("hunter2");
+        assertThat(run(1, part.replace("--prefix pay/", "--prefix other") + " --prune --yes"))
+                .contains("has no data");
         assertThat(cluster.revision()).isEqualTo(unchanged);
         run(0, part + " --prune --yes");
         assertThat(run(0, "bin/store config get pay/app.yaml --version 3 && bin/store config get pay/token"))
