@@ -10,6 +10,7 @@ import dev.store.harness.StoreCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +51,7 @@ class PackagesIT {
                 Map.of("SCRIPTS", SCRIPTS.toString(), "SCENARIO", scenario, "PACKAGE", artifact.toString());
 
         StoreCommand.Result result = new StoreCommand(distribution, directory, environment)
-                .shell("exec bash \"$SCRIPTS/sandbox.sh\" \"$SCENARIO\" \"$PACKAGE\"");
+                .shell("exec bash \"$SCRIPTS/sandbox.sh\" \"$SCENARIO\" \"$PACKAGE\"", Duration.ofMinutes(10));
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(result.output()).endsWith("passed\n");
