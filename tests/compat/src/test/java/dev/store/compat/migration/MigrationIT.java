@@ -250,8 +250,9 @@ class MigrationIT {
 
             String incomplete = migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete";
             run(0, incomplete);
+            Map<String, String> copied = target.read("/acl/");
             assertThat(run(7, incomplete.replace("zookeeper-user", "wrong"))).contains("The copy in Store was kept");
-            assertThat(target.read("/acl/")).hasSize(2);
+            assertThat(target.read("/acl/")).containsKey("/acl/secret").isEqualTo(copied);
         }
     }
 
