@@ -36,7 +36,10 @@ public final class OutOfMemoryWatchdog extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
-        OutOfMemoryError error = thrown == null ? null : causeOf(thrown);
+        // After a message with placeholders, Logback passes the exception as the last argument.
+        Object last =
+                thrown != null || arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
+        OutOfMemoryError error = last instanceof Throwable failure ? causeOf(failure) : null;
         if (error != null && reported.compareAndSet(false, true)) {
             fatal.accept(error);
         }
