@@ -127,10 +127,19 @@ class ReleaseTest(Checkout):
         self.assertEqual(self.ran("FIRST=false .ci/release first", 1), [])
         self.assertEqual(self.ran(".ci/release"), ["first"])
 
-    def test_a_new_commit_starts_again(self):
+    def test_a_change_of_the_product_starts_again(self):
         self.shell(".ci/release")
+        for name in ("m/src/main/java/A.java", "pom.xml", "bin/store", "deploy/helm/templates/tests/a.yaml"):
+            self.write(name, "changed")
+            self.commit()
+            self.assertEqual(self.ran(".ci/release"), ["first", "second"], name)
+
+    def test_a_change_of_the_manual_or_a_test_keeps_the_passes(self):
+        self.shell("FIRST=false .ci/release", 1)
+        for name in ("README.md", "docs/images/a.png", "m/src/test/java/ATest.java"):
+            self.write(name, "changed")
         self.commit()
-        self.assertEqual(self.ran(".ci/release"), ["first", "second"])
+        self.assertEqual(self.ran(".ci/release"), ["first"])
 
     def test_a_changed_checkout_earns_no_pass(self):
         self.assertEqual(self.ran("FIRST='touch change' .ci/release", 1), ["first"])
