@@ -96,7 +96,7 @@ final class BackupRestore extends CallCommand {
                 BlockingClient writer = blockingClient()) {
             backup.run(context, tool, "export", part.select(request(), namespace()));
             // With --from and another name, the user has asked for the data of another cluster.
-            boolean own = tool.result("history").startsWith(tool.result("cluster-name") + "/");
+            boolean own = !Boolean.parseBoolean(tool.result("foreign"));
             if (own && !tool.result("cluster").equals(Long.toString(clusterId))) {
                 throw new LocalFailure(
                         "BACKUP_OTHER_CLUSTER",

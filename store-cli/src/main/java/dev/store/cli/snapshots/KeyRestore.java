@@ -22,21 +22,25 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /**
  * The plan that restores keys. It merges the sorted keys of the backup and of the cluster, and keeps the differences in a file, so any
- * number of keys fits in memory. A key that has a lease on either side belongs to a running program, and is left alone.
+ * number of keys fits in memory. A key that has a lease or a Consul lock on either side belongs to a running program, and is left alone.
  */
 final class KeyRestore implements RestorePlan {
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final int SHOWN_VALUE_BYTES = 200;
     private static final ByteString CONSUL_FLAGS = ByteString.copyFromUtf8("\0consul/meta");
+    private static final List<ByteString> CONSUL_SUFFIXES = List.of(
+            ByteString.copyFromUtf8("\0consul/delay"), ByteString.copyFromUtf8("\0consul/holder"), CONSUL_FLAGS);
 
     /** Stands for a key that does not exist. Its revisions are 0. */
     private static final KeyValue ABSENT = KeyValue.getDefaultInstance();
@@ -51,9 +55,29 @@ final class KeyRestore implements RestorePlan {
     private final boolean hasSource;
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
 
-    // The key that was compared last. Its flags follow it in key order.
-    private Outcome previous = Outcome.UNCHANGED;
-    private ByteString flagsOfPrevious = CONSUL_FLAGS;
+    /** The key that is being compared, and the companion keys with its Consul flags and lock, which follow it in key order. */
+    private final List<Pair> pending = new ArrayList<>();
+
+    /** One key in the cluster and in the backup. */
+    private record Pair(KeyValue present, KeyValue wanted) {
+        ByteString key() {
+            return (exists(wanted) ? wanted : present).getKey();
+        }
+
+        /** The key without the suffix of a companion key. */
+        ByteString baseKey() {
+            ByteString key = key();
+            return CONSUL_SUFFIXES.stream()
+                    .filter(key::endsWith)
+                    .findAny()
+                    .map(suffix -> key.substring(0, key.size() - suffix.size()))
+                    .orElse(key);
+        }
+
+        boolean isLeased() {
+            return present.getLeaseId() != 0 || wanted.getLeaseId() != 0;
+        }
+    }
 
     private enum Outcome {
         CREATE,
@@ -128,31 +152,59 @@ final class KeyRestore implements RestorePlan {
         for (; wanted != null; wanted = KeyValue.parseDelimitedFrom(backup)) {
             add(ABSENT, wanted, out);
         }
+        planPending(out);
     }
 
     private void add(KeyValue present, KeyValue wanted, OutputStream out) throws IOException {
-        Outcome outcome = outcome(present, wanted);
-        counts.merge(outcome, 1L, Long::sum);
-        previous = outcome;
-        flagsOfPrevious = wanted.getKey().concat(CONSUL_FLAGS);
-        if (outcome == action(present, wanted)) {
-            present.writeDelimitedTo(out);
-            wanted.writeDelimitedTo(out);
+        Pair pair = new Pair(present, wanted);
+        if (!pending.isEmpty() && !pending.get(0).key().equals(pair.baseKey())) {
+            planPending(out);
+        }
+        pending.add(pair);
+    }
+
+    private void planPending(OutputStream out) throws IOException {
+        boolean leased = pending.stream().anyMatch(Pair::isLeased);
+        for (Pair pair : pending) {
+            Pair base = pending.get(0);
+            if (leased) {
+                plan(pair, Outcome.LEASED, out);
+            } else if (exists(base.wanted()) && pair.key().equals(base.key().concat(CONSUL_FLAGS))) {
+                planFlags(base, pair, out);
+            } else {
+                plan(pair, exists(pair.wanted()) || prune ? difference(pair) : Outcome.KEPT, out);
+            }
+        }
+        pending.clear();
+    }
+
+    /** Consul's flags are a part of their key, and need no {@code --prune}. */
+    private void planFlags(Pair base, Pair flags, OutputStream out) throws IOException {
+        if (areValid(flags.wanted(), base.wanted())) {
+            boolean valid = areValid(flags.present(), base.present());
+            plan(flags, valid ? difference(flags) : action(flags.present(), flags.wanted()), out);
+        } else if (exists(flags.present())) {
+            plan(new Pair(flags.present(), ABSENT), Outcome.DELETE, out);
         }
     }
 
-    /** Consul's flags are a part of their key: they need no {@code --prune}, and count only if they are as new as the key. */
-    private Outcome outcome(KeyValue present, KeyValue wanted) {
-        boolean flags = present.getKey().equals(flagsOfPrevious);
-        if (present.getLeaseId() != 0 || wanted.getLeaseId() != 0 || (flags && previous == Outcome.LEASED)) {
-            return Outcome.LEASED;
+    /** Flags that are older than their key were left behind by a deletion, and Consul's API ignores them. */
+    private static boolean areValid(KeyValue flags, KeyValue key) {
+        return exists(key) && flags.getModRevision() >= key.getCreateRevision();
+    }
+
+    private void plan(Pair pair, Outcome outcome, OutputStream out) throws IOException {
+        counts.merge(outcome, 1L, Long::sum);
+        if (outcome == action(pair.present(), pair.wanted())) {
+            pair.present().writeDelimitedTo(out);
+            pair.wanted().writeDelimitedTo(out);
         }
-        if (!exists(wanted) && !prune && !flags) {
-            return Outcome.KEPT;
-        }
-        Outcome action = action(present, wanted);
-        boolean equal = action == Outcome.UPDATE && present.getValue().equals(wanted.getValue());
-        return equal && !(flags && previous == Outcome.CREATE) ? Outcome.UNCHANGED : action;
+    }
+
+    private static Outcome difference(Pair pair) {
+        Outcome action = action(pair.present(), pair.wanted());
+        boolean equal = pair.present().getValue().equals(pair.wanted().getValue());
+        return action == Outcome.UPDATE && equal ? Outcome.UNCHANGED : action;
     }
 
     private static Outcome action(KeyValue present, KeyValue wanted) {
@@ -235,7 +287,7 @@ final class KeyRestore implements RestorePlan {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(differences))) {
             for (KeyValue present; (present = KeyValue.parseDelimitedFrom(in)) != null; ) {
                 KeyValue wanted = KeyValue.parseDelimitedFrom(in);
-                visitor.visit((exists(wanted) ? wanted : present).getKey(), present, wanted);
+                visitor.visit(new Pair(present, wanted).key(), present, wanted);
             }
         }
     }

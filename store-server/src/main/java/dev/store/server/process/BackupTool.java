@@ -35,6 +35,9 @@ final class BackupTool {
     private final Properties result;
     private final ServerSettings settings;
 
+    /** False if {@code cluster.name} is only the default, which says nothing about the cluster that the user means. */
+    private final boolean clusterNamed;
+
     static void run(Path requestFile, Path scratch, Properties result) {
         try {
             new BackupTool(requestFile, result).dispatch(scratch);
@@ -70,6 +73,9 @@ final class BackupTool {
         this.settings = SettingsLoader.load(
                         new SettingsSources(arguments.fileOr(environment), environment, arguments.flags()))
                 .settings();
+        this.clusterNamed = arguments.fileOr(environment) != null
+                || arguments.flags().containsKey("cluster.name")
+                || environment.containsKey("STORE_CLUSTER_NAME");
         this.result = result;
     }
 
@@ -143,7 +149,9 @@ final class BackupTool {
     private Keyspace rebuild(Replay replay, Path scratch) throws IOException {
         Replay.Rebuilt rebuilt = replay.run(scratch, this::warn);
         result.setProperty("history", rebuilt.history());
-        result.setProperty("cluster-name", settings.cluster().name());
+        boolean foreign =
+                clusterNamed && !rebuilt.history().startsWith(settings.cluster().name() + "/");
+        result.setProperty("foreign", Boolean.toString(foreign));
         result.setProperty("cluster", Long.toString(rebuilt.clusterId()));
         result.setProperty("revision", Long.toString(rebuilt.state().revision()));
         result.setProperty("time", Long.toString(rebuilt.state().wallTimeMs()));

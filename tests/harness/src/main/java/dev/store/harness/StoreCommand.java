@@ -96,7 +96,12 @@ public final class StoreCommand {
 
     /** Returns a new file for the output of one command. */
     public File newOutput() {
-        return directory.resolve("run-" + ++runs + ".out").toFile();
+        // Several instances can share the directory.
+        File file;
+        do {
+            file = directory.resolve("run-" + ++runs + ".out").toFile();
+        } while (file.exists());
+        return file;
     }
 
     /** Finds 30 consecutive free ports, ten for each node of a three-node local cluster, and returns the first. */

@@ -107,6 +107,7 @@ final class Archiver {
         if (windows.isEmpty()) {
             base = null;
             changes = null;
+            ForkCheck.reset(archive);
         } else {
             Window window = windows.get(windows.size() - 1);
             awaitAcknowledgedWrites();

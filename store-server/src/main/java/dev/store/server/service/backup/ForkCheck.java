@@ -7,6 +7,7 @@ import dev.store.raft.v1.BackupEntry;
 import dev.store.raft.v1.LogBatch;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -24,27 +25,45 @@ final class ForkCheck {
     /** Fails unless the log continues a window. The member must have applied all committed entries. */
     static void require(Archive archive, Window window, BackupSource source) throws IOException {
         LogPosition applied = source.applied().position();
-        boolean marked = archive.target().get(archive.path(MARKER)) != null;
-        if (marked || applied.index() < window.lastIndex() || !hasEntry(source, applied, lastEntry(archive, window))) {
+        boolean marked = isMarked(archive);
+        // A purged log leads to a new snapshot, which depends on no earlier object.
+        boolean continues = applied.index() >= window.lastIndex()
+                && hasEntry(source, applied, lastEntry(archive, window)).orElse(!marked);
+        if (!continues) {
             if (!marked) {
                 archive.write(MARKER, new byte[0]);
             }
             throw new IOException(
                     "the backup has writes that this cluster lacks, as after a start on old disks; restore the backup,"
-                            + " or move " + archive.history() + " out of the target to start a new one");
+                            + " or move " + archive.history() + " out of the target to start a new one."
+                            + " If only a copy of this cluster ran on old disks, delete " + archive.path(MARKER));
+        }
+        if (marked) {
+            archive.delete(MARKER);
         }
     }
 
-    /** Also true if there is nothing to compare. A purged log leads to a new snapshot, which depends on no earlier object. */
-    private static boolean hasEntry(BackupSource source, LogPosition applied, @Nullable BackupEntry archived)
+    /** Prepares an archive without a window for a new backup. */
+    static void reset(Archive archive) throws IOException {
+        if (isMarked(archive)) {
+            archive.delete(MARKER);
+        }
+    }
+
+    private static boolean isMarked(Archive archive) throws IOException {
+        return archive.target().get(archive.path(MARKER)) != null;
+    }
+
+    /** Empty if there is nothing to compare. */
+    private static Optional<Boolean> hasEntry(BackupSource source, LogPosition applied, @Nullable BackupEntry archived)
             throws IOException {
         AtomicReference<BackupEntry> first = new AtomicReference<>();
         if (archived == null
                 || !source.readLog(archived.getIndex(), applied, entry -> first.compareAndSet(null, entry))) {
-            return true;
+            return Optional.empty();
         }
         BackupEntry own = first.get();
-        return own != null && identity(own).equals(identity(archived));
+        return Optional.of(own != null && identity(own).equals(identity(archived)));
     }
 
     /** Both timelines can have the same term. The commands are no part of it, because {@code raft.step-over} removes them. */

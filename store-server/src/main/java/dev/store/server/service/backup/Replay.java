@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  */
 public final class Replay {
 
+    /** An upload takes its time before a read barrier, so it can hold slightly later writes. */
+    private static final long BARRIER_MS = 1_000;
+
     private final Archive archive;
     private final Window window;
     private final Moment moment;
@@ -48,7 +51,7 @@ public final class Replay {
         StoredKeyspace state = format.open(directory);
         try {
             applyChanges(state);
-            if (state.wallTimeMs() > moment.timeMs()) {
+            if (state.wallTimeMs() - BARRIER_MS > moment.timeMs()) {
                 warnings.accept("a leader's clock was wrong: the state has a write of "
                         + Instant.ofEpochMilli(state.wallTimeMs()) + "; check the data, or restore a revision");
             }

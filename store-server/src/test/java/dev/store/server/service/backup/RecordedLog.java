@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 final class RecordedLog implements BackupSource, AutoCloseable {
 
     final StoredKeyspace state;
+    boolean purged;
     private final Path directory;
     private final RocksFormat format;
     private final List<BackupEntry> entries = new ArrayList<>();
@@ -71,6 +72,9 @@ final class RecordedLog implements BackupSource, AutoCloseable {
 
     @Override
     public boolean readLog(long from, LogPosition through, Consumer<BackupEntry> to) {
+        if (purged) {
+            return false;
+        }
         entries.subList((int) from, (int) through.index() + 1).forEach(to);
         return true;
     }

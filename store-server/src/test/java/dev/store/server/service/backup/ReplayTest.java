@@ -145,12 +145,39 @@ class ReplayTest {
                 assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
                         .hasMessageContaining("old disks");
             }
-            assertThatThrownBy(() -> ForkCheck.require(archive, window, log))
-                    .as("the marker lasts")
-                    .isInstanceOf(IOException.class);
+            fork.purged = true;
+            assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
+                    .as("the marker outlasts the log")
+                    .hasMessageContaining(archive.path(ForkCheck.MARKER));
+            fork.purged = false;
             new ChangesUpload(archive, fork, "", 3).upload(fork.applied(), 70_000);
         }
         assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("another state");
+    }
+
+    @Test
+    void theMarkerOfACopyDoesNotStopTheOriginal() throws IOException {
+        archive.write(ForkCheck.MARKER, new byte[0]);
+        ForkCheck.require(archive, archive.catalog().windows().get(0), log);
+        assertThat(target.resolve(archive.path(ForkCheck.MARKER))).doesNotExist();
+    }
+
+    @Test
+    void aWriteDuringAnUploadIsNotBlamedOnTheClock() throws IOException {
+        log.append(50_020, false, put("e", 0));
+        changes.upload(log.applied(), 50_000);
+        assertThat(keysAt("1970-01-01T00:00:50Z")).isEqualTo("ade");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void anUnreadableObjectFailsTheListingAndAVanishedOneDoesNot() throws IOException {
+        Files.createSymbolicLink(target.resolve(archive.path("part-9-1-0")), Path.of("deleted"));
+        assertThat(archive.catalog().windows()).hasSize(1);
+
+        Path loop = target.resolve(archive.path("part-9-1-1"));
+        Files.createSymbolicLink(loop, loop);
+        assertThatThrownBy(archive::catalog).isInstanceOf(IOException.class);
     }
 
     @Test
