@@ -264,7 +264,7 @@ final class ProvidersFile {
         try {
             URI uri = new URI(text);
             return uri.getScheme() != null && uri.getScheme().matches(scheme) && uri.getRawAuthority() != null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | NumberFormatException e) {
             return false;
         }
     }

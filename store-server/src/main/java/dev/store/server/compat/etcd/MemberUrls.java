@@ -93,7 +93,7 @@ final class MemberUrls {
                     .setRaftEndpoint(endpoint(text, url.getHost() + ":" + url.getPort()))
                     .setClientEndpoint(endpoint(text, query.substring("client=".length())))
                     .build();
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | NumberFormatException e) {
             throw invalid(text);
         }
     }

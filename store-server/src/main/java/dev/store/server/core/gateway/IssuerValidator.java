@@ -115,7 +115,7 @@ final class IssuerValidator {
                     && url.getPort() <= 65_535) {
                 return;
             }
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | NumberFormatException e) {
             // Reported below, like any other unusable URL.
         }
         document.problem(

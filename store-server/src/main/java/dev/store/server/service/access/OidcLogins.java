@@ -154,7 +154,7 @@ final class OidcLogins {
                     && !uri.getRawAuthority().contains("@")
                     && uri.getRawQuery() == null
                     && uri.getRawFragment() == null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | NumberFormatException e) {
             return false;
         }
     }

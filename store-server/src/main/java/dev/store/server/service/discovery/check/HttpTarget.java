@@ -75,7 +75,8 @@ record HttpTarget(String host, int port, boolean tls, HttpCheck request) {
             // URI.resolve would drop the last segment of the path before a bare query.
             URI next = base.resolve(new URI(location.startsWith("?") ? base.getRawPath() + location : location));
             return new URI(next.toASCIIString());
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | NumberFormatException e) {
+            // The JDK throws the latter for an oversized number in an IPv6 address.
             return null;
         }
     }

@@ -133,6 +133,8 @@ class CheckProberTest {
     @Test
     void anyLocationLeadsToTheSameHostOrNowhere() {
         HttpTarget first = new HttpTarget("::1", 80, false, HttpCheck.getDefaultInstance());
+        assertThat(first.follow(new HttpProbe.Redirect(302, "//[::11111111111.]"), ""))
+                .isNull();
         Fuzz.damage(List.of("https://[::1]:8443/a?b#c", "../ä/./b?c=d", "//[::1]/", "?a", "mailto:a"), location -> {
             // A header arrives as bytes, so it cannot hold half of a surrogate pair.
             String header = new String(location.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
