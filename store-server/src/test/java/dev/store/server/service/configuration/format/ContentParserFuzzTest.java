@@ -60,7 +60,8 @@ class ContentParserFuzzTest {
                     .isPositive();
             if (type != ConfigType.CONFIG_TYPE_XML && type != ConfigType.CONFIG_TYPE_TEXT) {
                 JsonNode tree = ContentParser.treeIfAny(type, content);
-                if (tree != null) {
+                // A hexadecimal number within the limit of 1,000 digits can exceed it in decimal.
+                if (tree != null && !tree.toString().matches("(?s).*\\d{1001}.*")) {
                     assertThat(JsonContent.parse(tree.toString()).toString()).isEqualTo(tree.toString());
                 }
             }
