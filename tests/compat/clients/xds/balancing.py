@@ -28,7 +28,7 @@ def check(cluster, clients, instances):
     clients.step("weights of 100, 100, 100 and 300", lambda answers: abs(share(answers, "d") - 50) <= 7, calls=1000)
     instances["d"].tell(weight=100)
 
-    instances["d"].slow = 0.1
+    instances["d"].slow = 0.5
     policy("balancing: least-requests")
     fewer = {name: lambda answers: share(answers, "d") < 15 for name in LEAST_REQUESTS}
     clients.step("least requests, one of four is slow", evenly, but=fewer, calls=400, at_once=8)
