@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -17,7 +16,6 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
@@ -56,9 +54,10 @@ final class YamlContent {
         try {
             countEvents(text);
             List<JsonNode> documents = new ArrayList<>();
-            TreeSize size = new TreeSize();
-            for (Node document : new Compose(SETTINGS).composeAllFromString(text)) {
-                documents.add(new YamlTree(size, asWritten).of(document));
+            YamlTree tree = new YamlTree(asWritten);
+            BoundedComposer composer = new BoundedComposer(SETTINGS, text);
+            while (composer.hasNext()) {
+                documents.add(tree.of(composer.next()));
             }
             return documents;
         } catch (MarkedYamlEngineException e) {

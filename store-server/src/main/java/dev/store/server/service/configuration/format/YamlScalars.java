@@ -10,10 +10,11 @@ import java.util.regex.Pattern;
 /** Resolves plain YAML scalars by the core schema of YAML 1.2.2, section 10.3.2. */
 final class YamlScalars {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final Pattern WHOLE = Pattern.compile("([-+]?)0*([0-9]+)");
+    // Without the atomic groups, a run of zeros that is no number would take cubic time.
+    private static final Pattern WHOLE = Pattern.compile("([-+]?)(?>0*([0-9]+))");
     private static final Pattern BASE = Pattern.compile("0(?:o([0-7]+)|x([0-9a-fA-F]+))");
     private static final Pattern FLOAT =
-            Pattern.compile("([-+]?)(?:0*([0-9]+)\\.?([0-9]*)|\\.([0-9]+))((?:[eE][-+]?[0-9]+)?)");
+            Pattern.compile("([-+]?)(?:(?>0*([0-9]+))\\.?([0-9]*)|\\.([0-9]+))((?:[eE][-+]?[0-9]+)?)");
 
     private YamlScalars() {}
 

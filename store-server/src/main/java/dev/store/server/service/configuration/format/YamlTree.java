@@ -9,6 +9,7 @@ import dev.store.api.Limits;
 import dev.store.server.core.records.WrittenScalar;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +31,19 @@ final class YamlTree {
     private static final Set<Tag> VALUES = Set.of(Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.NULL);
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
-    private final TreeSize size;
+    private static final int SHORT_SCALAR_CHARS = 32;
+
+    private final TreeSize size = new TreeSize();
+
+    /** A long scalar is converted once, however many aliases lead to it. */
+    private final IdentityHashMap<ScalarNode, JsonNode> longScalars = new IdentityHashMap<>();
+
     private final boolean asWritten;
     private int keyBytes;
 
-    /** Creates a converter. Several documents may share one size counter. */
-    YamlTree(TreeSize size, boolean asWritten) {
+    /** Creates a converter, whose limits apply to all of its documents together. */
+    YamlTree(boolean asWritten) {
         this.asWritten = asWritten;
-        this.size = size;
     }
 
     JsonNode of(Node document) throws ContentParser.Malformed {
@@ -58,9 +64,12 @@ final class YamlTree {
             }
             return array;
         }
-        JsonNode value = scalar((ScalarNode) node);
+        ScalarNode scalar = (ScalarNode) node;
+        JsonNode value = scalar.getValue().length() <= SHORT_SCALAR_CHARS
+                ? scalar(scalar)
+                : longScalars.computeIfAbsent(scalar, YamlTree::scalar);
         return asWritten && (value.isNumber() || value.isBoolean())
-                ? new WrittenScalar(((ScalarNode) node).getValue(), value)
+                ? new WrittenScalar(scalar.getValue(), value)
                 : value;
     }
 

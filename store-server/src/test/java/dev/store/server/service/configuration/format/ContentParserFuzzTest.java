@@ -60,9 +60,14 @@ class ContentParserFuzzTest {
                     .isPositive();
             if (type != ConfigType.CONFIG_TYPE_XML && type != ConfigType.CONFIG_TYPE_TEXT) {
                 JsonNode tree = ContentParser.treeIfAny(type, content);
-                // A hexadecimal number within the limit of 1,000 digits can exceed it in decimal.
-                if (tree != null && !tree.toString().matches("(?s).*\\d{1001}.*")) {
-                    assertThat(JsonContent.parse(tree.toString()).toString()).isEqualTo(tree.toString());
+                if (tree != null) {
+                    try {
+                        assertThat(JsonContent.parse(tree.toString()).toString())
+                                .isEqualTo(tree.toString());
+                    } catch (ContentParser.Malformed e) {
+                        // A hexadecimal number and a key that is a collection are longer in JSON.
+                        assertThat(e).hasMessageMatching("(Number value|Name) length .* exceeds the maximum.*");
+                    }
                 }
             }
         });
