@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs applications with long-lived Java clients while each operator procedure is applied once to their cluster.
  * {@code bin/jepsen matrix --tier operations} is the long form.
  */
+@Tag("long")
 @Timeout(900)
 class OperationsIT {
     private static final List<Fault> OPERATIONS = List.of(

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.StoreCommand;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs Store from a git URL with the commands of docs/operations/install.md, and uses it after the sources are gone. */
+@Tag("long")
 @Timeout(1_200)
 class GitInstallIT {
     @TempDir
