@@ -8,6 +8,7 @@ import dev.store.api.v1.HeartbeatResponse;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.RegisterResponse;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,6 +25,8 @@ final class StoreRegistrar extends Registrar {
     private final InstanceRef ref;
     private final Set<Integer> tried = new HashSet<>();
     private long sequence;
+    private @Nullable RegisterRequest pending;
+    private long pendingSinceNanos;
     private Client.@Nullable MemberCall stream;
 
     StoreRegistrar(Client client, Profile profile) {
@@ -47,15 +50,31 @@ final class StoreRegistrar extends Registrar {
 
     @Override
     void register() {
-        RegisterRequest request = RegisterRequest.newBuilder()
-                .setOperation(nextOperation())
-                .setInstance(profile.instance())
-                .setRegistration(ref.getRegistration())
-                .build();
-        client.call(DiscoveryGrpc.getRegisterMethod(), request, response -> {
-            client.saw(response.getHeader().getRevision());
-            onRegistered();
-        });
+        pending = null;
+        client.retry(onFailure -> client.attempt(
+                DiscoveryGrpc.getRegisterMethod(),
+                registration(),
+                response -> {
+                    client.saw(RegisterResponse.parseFrom(response).getHeader().getRevision());
+                    onRegistered();
+                },
+                onFailure));
+    }
+
+    /**
+     * The Java client repeats an operation only until its timeout. The application then registers again, and so gets a new
+     * lease. A repeated operation would confirm the first lease, however little of its TTL is left.
+     */
+    private RegisterRequest registration() {
+        if (pending == null || System.nanoTime() - pendingSinceNanos >= Client.CALL_TIMEOUT.toNanos()) {
+            pendingSinceNanos = System.nanoTime();
+            pending = RegisterRequest.newBuilder()
+                    .setOperation(nextOperation())
+                    .setInstance(profile.instance())
+                    .setRegistration(ref.getRegistration())
+                    .build();
+        }
+        return pending;
     }
 
     @Override

@@ -87,6 +87,21 @@ class ApplicationIT {
         }
     }
 
+    @Test
+    void registersWithANewOperationAfterTheTimeoutOfTheJavaClient() throws IOException {
+        try (RecordingProxy proxy = new RecordingProxy(cluster.endpoints().get(0));
+                Generator generator = new Generator(List.of(proxy.endpoint()), null)) {
+            proxy.losesResponses = true;
+            Client client = new Client(generator, "127.0.0.1", 0, null);
+            generator.run(new StoreRegistrar(client, Profile.of(300, 100, TTL))::register);
+
+            Await.until(Await.TIMEOUT, "a second operation", () -> proxy.requests.size() > 1);
+            generator.run(client::close);
+
+            assertThat(proxy.requests.toString()).contains("sequence: 1 ", "sequence: 2 ");
+        }
+    }
+
     private static StoreClient connect(String endpoint) {
         return StoreClient.builder()
                 .endpoints(endpoint)

@@ -34,6 +34,9 @@ final class RecordingProxy implements AutoCloseable {
     /** The number of subscriptions that have received their end-of-snapshot marker. */
     final AtomicInteger snapshots = new AtomicInteger();
 
+    /** Whether calls fail after the node has served them. */
+    volatile boolean losesResponses;
+
     private final Map<ClientCall<?, ?>, String> calls = new ConcurrentHashMap<>();
     private final ManagedChannel node;
     private final Server server;
@@ -75,6 +78,9 @@ final class RecordingProxy implements AutoCloseable {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(R response) {
+                        if (losesResponses) {
+                            return;
+                        }
                         incoming.sendMessage(response);
                         if (response instanceof SubscribeResponse shared) {
                             shared.getUpdatesList().forEach(RecordingProxy.this::countSnapshot);
@@ -84,7 +90,7 @@ final class RecordingProxy implements AutoCloseable {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         calls.remove(outgoing);
-                        incoming.close(status.isOk() ? status : Status.UNAVAILABLE, new Metadata());
+                        incoming.close(status.isOk() && !losesResponses ? status : Status.UNAVAILABLE, new Metadata());
                     }
                 },
                 new Metadata());
