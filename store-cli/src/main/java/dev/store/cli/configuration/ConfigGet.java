@@ -84,7 +84,8 @@ final class ConfigGet extends CallCommand {
         if (tree && response.getEntry().getJson().isEmpty()) {
             throw new IllegalArgumentException("--tree: content of type "
                     + ConfigText.type(ConfigTypes.of(response.getEntry()))
-                    + " (expected: json, single-document yaml, toml, properties, ini or dotenv)");
+                    + " (expected: json, single-document yaml, toml, properties, ini or dotenv,"
+                    + " within the limits for structured content)");
         }
         var content = tree ? response.getEntry().getJson() : response.getEntry().getContent();
         if (!context.terminal().out()) {
