@@ -1,4 +1,6 @@
+import time
 from collections import Counter
+from types import SimpleNamespace
 
 import pytest
 from store_client import Client, _instances, _registration
@@ -57,6 +59,16 @@ def test_a_registration_with_an_unknown_outcome_is_rolled_back(proxied, proxy, a
     with fails("OUTCOME_UNKNOWN", unknown=True):
         register(proxied)
     eventually(lambda: not admin.registered())
+
+
+def test_a_slow_registration_is_followed_by_a_heartbeat_at_once(proxied, proxy, monkeypatch):
+    def clock():
+        return time.monotonic() + (3 * LONG if "Register" in dict(proxy.requests) else 0)
+
+    monkeypatch.setattr(_registration, "time", SimpleNamespace(monotonic=clock))
+    monkeypatch.setattr(_registration, "renewal_interval", lambda ttl: 3 * LONG)
+    register(proxied)
+    eventually(lambda: "Heartbeat" in dict(proxy.requests))
 
 
 def test_subscriptions_resume_with_their_state(proxied, proxy, admin):

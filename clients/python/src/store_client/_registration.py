@@ -80,6 +80,8 @@ class Registrar(Resource):
         self._unsettled = 0
 
     async def run(self) -> None:
+        # The lease may start now, however late the response comes.
+        sent = time.monotonic()
         try:
             await self._register(None if self._required else _OPTIONAL_WAIT_SECONDS)
         except StoreError as error:
@@ -87,7 +89,7 @@ class Registrar(Resource):
                 raise
         self.set_ready()
         failures = 0
-        due = time.monotonic() + (renewal_interval(self._ttl) if self._registered else 0)
+        due = sent + (renewal_interval(self._ttl) if self._registered else 0)
         while True:
             await asyncio.sleep(due - time.monotonic())
             due = time.monotonic() + renewal_interval(self._ttl)

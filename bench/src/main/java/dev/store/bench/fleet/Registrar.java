@@ -39,8 +39,13 @@ abstract class Registrar {
     }
 
     final void onRegistered() {
+        onRegistered(System.nanoTime());
+    }
+
+    /** Like the other overload, for a client that times its first heartbeat from an earlier moment. */
+    final void onRegistered(long sinceNanos) {
         registered = true;
-        sentNanos = System.nanoTime();
+        sentNanos = sinceNanos;
         onHeartbeat(true);
     }
 

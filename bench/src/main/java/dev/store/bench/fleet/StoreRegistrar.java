@@ -56,7 +56,7 @@ final class StoreRegistrar extends Registrar {
                 registration(),
                 response -> {
                     client.saw(RegisterResponse.parseFrom(response).getHeader().getRevision());
-                    onRegistered();
+                    onRegistered(client.released ? System.nanoTime() : pendingSinceNanos);
                 },
                 onFailure));
     }

@@ -91,9 +91,10 @@ final class HeartbeatSender {
         this.calls = calls;
     }
 
-    void add(RegisteredInstance instance) {
+    /** @param sentNanos when the registration was first sent; its lease may have started then, however late the response came */
+    void add(RegisteredInstance instance, long sentNanos) {
         synchronized (lock) {
-            dueNanos.put(instance, System.nanoTime() + interval(instance));
+            dueNanos.put(instance, sentNanos + interval(instance));
         }
         beat();
     }

@@ -41,7 +41,7 @@ final class OwnInstances {
     }
 
     /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */
-    void take(RegisteredInstance registered) {
+    void take(RegisteredInstance registered, long sentNanos) {
         RegisteredInstance before;
         synchronized (this) {
             before = byName.put(registered.name(), registered);
@@ -52,7 +52,7 @@ final class OwnInstances {
             heartbeats.remove(before);
         }
         if (registered.ephemeral()) {
-            heartbeats.add(registered);
+            heartbeats.add(registered, sentNanos);
         }
     }
 

@@ -84,10 +84,11 @@ public final class ServicesClient {
         RegisteredInstance registered = new RegisteredInstance(this, registration.instance());
         CompletableFuture<RegisteredInstance> result = new CompletableFuture<>();
         RegistrationRollback rollback = new RegistrationRollback(this, registered);
+        long startNanos = System.nanoTime();
         var unused = own().serialized(registered.name(), () -> send(registration.instance(), rollback::registeredAs)
                         .thenAccept(response -> {
                             registered.registered(response);
-                            own().take(registered);
+                            own().take(registered, startNanos);
                         }))
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {
