@@ -12,7 +12,7 @@ import dev.store.api.Limits;
 import dev.store.server.core.admission.Sockets;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
-import dev.store.server.core.transport.EarlyHalfClose;
+import dev.store.server.core.transport.HandoverPort;
 import dev.store.server.core.transport.HttpHandover;
 import dev.store.server.settings.Endpoint;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -92,44 +93,46 @@ public final class HttpPort {
     }
 
     /**
-     * Opens the port.
+     * Opens a port with a server of its own. Its connections are handed over too, so that they wait in the same way.
      *
      * @throws IOException if the address cannot be bound
      */
     public HttpServer start(Endpoint listen) throws IOException {
-        ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
-            if (tls != null) {
-                tls.serveHttp(pipeline.channel());
-            }
-            EarlyHalfClose.install(pipeline.channel());
-        });
-        return start(builder, new InetSocketAddress(listen.host(), listen.port()), true);
+        HttpServer server = startServer(true);
+        Channel listener = server.listener();
+        HttpHandover handover = new HttpHandover(() -> CompletableFuture.completedFuture(listener), this::noteBacklog);
+        try {
+            return server.behind(HandoverPort.open(listen, tls, handover, listener.eventLoop(), IDLE, this::count));
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
     }
 
     /**
      * Starts the server for connections that the client port and the default HTTP port {@linkplain HttpHandover hand over}.
-     * Web pages may use only the routes that {@linkplain Routes#allowOwnPages allow it}. Armeria cannot run without a listening socket, so it gets a
-     * random loopback port, on which every connection is closed before a byte is read.
+     * Web pages may use only the routes that {@linkplain Routes#allowOwnPages allow it}.
      */
     HttpServer startForHandover() throws IOException {
+        return startServer(false);
+    }
+
+    /**
+     * Starts a server. Armeria cannot run without a listening socket, so it gets a random loopback port, on which every connection is
+     * closed before a byte is read.
+     *
+     * @param chosen whether the operator chose the address, in which case the node's own pages may use all routes
+     */
+    private HttpServer startServer(boolean chosen) throws IOException {
         ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
             if (!HttpHandover.wasHandedOver(pipeline.channel())) {
                 var unused = pipeline.channel().close();
             }
         });
-        return start(builder, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false);
-    }
-
-    /**
-     * Starts a server.
-     *
-     * @param chosen whether the operator chose the address, in which case the node's own pages may use all routes
-     */
-    private HttpServer start(ServerBuilder builder, InetSocketAddress listen, boolean chosen) throws IOException {
         AdapterCalls calls = new AdapterCalls(grpc);
         FastShutdownEventLoops accepting = new FastShutdownEventLoops("store-http-accept");
         FastShutdownEventLoops workers = new FastShutdownEventLoops("store-http");
-        builder.port(listen, SessionProtocol.HTTP)
+        builder.port(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), SessionProtocol.HTTP)
                 .bossGroupFactory(name -> accepting)
                 .workerGroup(workers, true)
                 .childChannelPipelineCustomizer(HttpPort::flushTogether)
@@ -162,16 +165,13 @@ public final class HttpPort {
             server.start().join();
         } catch (CompletionException e) {
             calls.close();
-            throw new IOException(
-                    "http listen address " + listen.getHostString() + ":" + listen.getPort() + ": cannot listen: "
-                            + e.getCause(),
-                    e);
+            throw new IOException("cannot start the HTTP server: " + e.getCause(), e);
         }
         grpc.load().watch(workers);
         return new HttpServer(server, accepting.listener(), calls);
     }
 
-    /** Counts a connection that the client port has not counted, or closes it if there is no room. */
+    /** Counts a connection that has not been counted, or closes it if there is no room. */
     private void count(Channel connection) {
         if (Sockets.isTracked(connection)) {
             return;
@@ -184,8 +184,8 @@ public final class HttpPort {
         }
     }
 
-    /** Records that connections wait for a server that is still starting. */
-    void noteStarting() {
+    /** Records that connections wait for a server that is busy or still starting. */
+    void noteBacklog() {
         grpc.load().noteBacklog();
     }
 

@@ -1,11 +1,13 @@
 package dev.store.server.core.http;
 
 import com.linecorp.armeria.server.Server;
+import dev.store.server.core.transport.HandoverPort;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,7 @@ public final class HttpServer implements AutoCloseable {
     private final Server server;
     private final Channel listener;
     private final AdapterCalls calls;
+    private @Nullable HandoverPort front;
 
     HttpServer(Server server, Channel listener, AdapterCalls calls) {
         this.server = server;
@@ -26,9 +29,15 @@ public final class HttpServer implements AutoCloseable {
         this.calls = calls;
     }
 
+    /** Takes ownership of the port that clients connect to. */
+    HttpServer behind(HandoverPort port) {
+        front = port;
+        return this;
+    }
+
     /** The bound port number. */
     public int port() {
-        return server.activeLocalPort();
+        return front == null ? server.activeLocalPort() : front.port();
     }
 
     /** The channel that accepts its connections. */
@@ -38,6 +47,9 @@ public final class HttpServer implements AutoCloseable {
 
     @Override
     public void close() {
+        if (front != null) {
+            front.close();
+        }
         try {
             server.stop().get(2 * SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -25,7 +25,7 @@ public final class LazyHttpServer implements AutoCloseable {
     private static final int MAX_POLLS = 100;
 
     private final HttpPort routes;
-    private final HttpHandover handover = new HttpHandover(this::listener);
+    private final HttpHandover handover;
     private @Nullable CompletableFuture<HttpServer> server;
     private boolean closed;
 
@@ -36,6 +36,7 @@ public final class LazyHttpServer implements AutoCloseable {
      */
     public LazyHttpServer(HttpPort routes) {
         this.routes = routes;
+        this.handover = new HttpHandover(this::listener, routes::noteBacklog);
     }
 
     /**
@@ -67,7 +68,7 @@ public final class LazyHttpServer implements AutoCloseable {
         if (server == null || server.isCompletedExceptionally()) {
             server = CompletableFuture.supplyAsync(this::serve, task -> new Thread(task, "store-http-start").start());
         } else if (!server.isDone()) {
-            routes.noteStarting();
+            routes.noteBacklog();
         }
         return server.thenApply(HttpServer::listener);
     }

@@ -15,6 +15,9 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * connects.
  */
 public final class HandoverPort implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 10;
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Channel listener;
 
@@ -40,6 +43,23 @@ public final class HandoverPort implements AutoCloseable {
     public static HandoverPort open(
             Endpoint listen, @Nullable NodeTls tls, HttpHandover handover, EventLoopGroup eventLoops)
             throws IOException {
+        return open(listen, tls, handover, eventLoops, SILENCE_TIMEOUT, connection -> {});
+    }
+
+    /**
+     * Like the other overload, with the caller's limits.
+     *
+     * @param silenceTimeout how long a new connection may send nothing
+     * @param admit sees each new connection, and may close it
+     */
+    public static HandoverPort open(
+            Endpoint listen,
+            @Nullable NodeTls tls,
+            HttpHandover handover,
+            EventLoopGroup eventLoops,
+            Duration silenceTimeout,
+            Consumer<Channel> admit)
+            throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(NioServerSocketChannel.class)
@@ -51,7 +71,8 @@ public final class HandoverPort implements AutoCloseable {
                             tls.serveHttp(connection);
                         }
                         EarlyHalfClose.install(connection);
-                        connection.pipeline().addLast(new FirstReadHandler(handover));
+                        connection.pipeline().addLast(new FirstReadHandler(handover, silenceTimeout));
+                        admit.accept(connection);
                     }
                 })
                 .bind(new InetSocketAddress(listen.host(), listen.port()))
@@ -69,7 +90,9 @@ public final class HandoverPort implements AutoCloseable {
 
     @Override
     public void close() {
-        listener.close().awaitUninterruptibly();
+        if (listener.isOpen()) {
+            listener.close().awaitUninterruptibly();
+        }
     }
 
     /**
@@ -78,8 +101,8 @@ public final class HandoverPort implements AutoCloseable {
     private static final class FirstReadHandler extends ReadTimeoutHandler {
         private final HttpHandover handover;
 
-        FirstReadHandler(HttpHandover handover) {
-            super(TIMEOUT_SECONDS);
+        FirstReadHandler(HttpHandover handover, Duration timeout) {
+            super(timeout.toMillis(), TimeUnit.MILLISECONDS);
             this.handover = handover;
         }
 

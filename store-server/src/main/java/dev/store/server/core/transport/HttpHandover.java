@@ -24,14 +24,17 @@ public final class HttpHandover {
     private static final AttributeKey<Boolean> HANDED_OVER = AttributeKey.valueOf("store-handed-over");
 
     private final Supplier<CompletableFuture<Channel>> listener;
+    private final HandoverQueue queue;
 
     /**
      * Creates a hand-over.
      *
      * @param listener supplies the HTTP server's listening channel; called for each connection, and not before the
      *     first
+     * @param onBacklog called for each connection that waits long for the running server
      */
-    public HttpHandover(Supplier<CompletableFuture<Channel>> listener) {
+    public HttpHandover(Supplier<CompletableFuture<Channel>> listener, Runnable onBacklog) {
+        this.queue = new HandoverQueue(onBacklog, System::nanoTime);
         this.listener = listener;
     }
 
@@ -50,13 +53,15 @@ public final class HttpHandover {
      */
     void take(Channel caller, ByteBuf first) {
         caller.attr(HANDED_OVER).set(true);
-        caller.pipeline().addLast(new InputBuffer(first));
+        InputBuffer input = new InputBuffer(first);
+        caller.pipeline().addLast(input);
         caller.closeFuture().addListener(closed -> dropHandlersIfUnregistered(caller));
         var unused = listener.get()
                 .whenCompleteAsync(
                         (server, failure) -> {
                             if (failure == null && caller.isActive()) {
-                                caller.deregister().addListener(left -> offer(caller, server));
+                                input.leaveQueue = queue.enter(
+                                        caller, () -> caller.deregister().addListener(left -> offer(caller, server)));
                             } else {
                                 if (failure != null) {
                                     LOG.warn("cannot serve HTTP on the client port: {}", failure.toString());
@@ -104,6 +109,7 @@ public final class HttpHandover {
      */
     private static final class InputBuffer extends ChannelInboundHandlerAdapter {
         private final Queue<Object> parts = new ArrayDeque<>();
+        private Runnable leaveQueue = () -> {};
 
         InputBuffer(ByteBuf first) {
             parts.add(first);
@@ -140,6 +146,7 @@ public final class HttpHandover {
         public void handlerRemoved(ChannelHandlerContext context) {
             parts.forEach(ReferenceCountUtil::release);
             parts.clear();
+            leaveQueue.run();
         }
 
         @Override
