@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,9 @@ final class HandoverQueue {
 
     /** A waiting connection reads about this much, to find out whether the end of input follows its request. */
     static final int READ_AHEAD_BYTES = 4096;
+
+    /** A shorter read counts as this long, which bounds the number of buffers. */
+    private static final int MIN_READ_BYTES = 256;
 
     private final AdaptiveLifoSemaphore permits;
     private final Runnable onBacklog;
@@ -72,7 +76,11 @@ final class HandoverQueue {
                 waitedLong = true;
                 onBacklog.run();
                 setTimer(context, MAX_WAIT.minus(AdaptiveLifoSemaphore.SHORT_WAIT), () -> close(context));
-                context.channel().config().setAutoRead(true);
+                if (context.channel() instanceof DuplexChannel socket && socket.isInputShutdown()) {
+                    close(context);
+                } else {
+                    context.channel().config().setAutoRead(true);
+                }
             });
         }
 
@@ -82,12 +90,15 @@ final class HandoverQueue {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            // A short read occupies a whole buffer.
-            bytesRead += ((ByteBuf) bytes).capacity();
+            // A receive buffer can be much larger than its content.
+            ByteBuf received = (ByteBuf) bytes;
+            ByteBuf copy = received.copy();
+            received.release();
+            bytesRead += Math.max(MIN_READ_BYTES, copy.readableBytes());
             if (bytesRead > READ_AHEAD_BYTES) {
                 context.channel().config().setAutoRead(false);
             }
-            context.fireChannelRead(bytes);
+            context.fireChannelRead(copy);
         }
 
         @Override

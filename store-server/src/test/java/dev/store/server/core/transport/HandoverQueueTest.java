@@ -102,6 +102,7 @@ class HandoverQueueTest {
     void aWaitIsLimitedInBytesAndTime() {
         EmbeddedChannel upload = connect("upload");
         advance(AdaptiveLifoSemaphore.SHORT_WAIT);
+        upload.writeInbound(Unpooled.buffer(32 << 10).writeZero(2_000));
         assertThat(upload.config().isAutoRead()).isTrue();
         upload.writeInbound(Unpooled.wrappedBuffer(new byte[HandoverQueue.READ_AHEAD_BYTES + 1]));
         assertThat(upload.config().isAutoRead()).isFalse();
