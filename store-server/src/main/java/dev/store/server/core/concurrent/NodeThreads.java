@@ -32,6 +32,8 @@ public final class NodeThreads implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(POOL_SIZE, factory("store-io"), NioIoHandler.newFactory());
     private final EventLoopGroup memberLoop =
             new MultiThreadIoEventLoopGroup(1, factory("store-members"), NioIoHandler.newFactory());
+    private final EventLoopGroup operatorLoop =
+            new MultiThreadIoEventLoopGroup(1, factory("store-operators"), NioIoHandler.newFactory());
     private final AcceptLoop acceptLoop = new AcceptLoop(factory("store-accept"));
     private final ExecutorService watches = Executors.newFixedThreadPool(POOL_SIZE, factory("store-watch"));
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, factory("store-timer"));
@@ -51,6 +53,11 @@ public final class NodeThreads implements AutoCloseable {
     /** The event loop of the control connections between members, which no client shares. */
     public EventLoopGroup memberLoop() {
         return memberLoop;
+    }
+
+    /** The event loop of one-shot commands. On an overloaded member, one turn of the clients' loops can take seconds. */
+    public EventLoopGroup operatorLoop() {
+        return operatorLoop;
     }
 
     /** The event loop that empties the accept queue of the client port. */
@@ -102,7 +109,7 @@ public final class NodeThreads implements AutoCloseable {
         timer.shutdownNow();
         watches.shutdown();
         background.shutdown();
-        for (EventLoopGroup loops : List.of(acceptLoop, memberLoop, eventLoops)) {
+        for (EventLoopGroup loops : List.of(acceptLoop, memberLoop, operatorLoop, eventLoops)) {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
         }
     }

@@ -8,6 +8,7 @@ import dev.store.server.core.concurrent.AcceptLoop;
 import dev.store.server.core.concurrent.NodeThreads;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.ServerChannel;
@@ -105,6 +106,14 @@ public final class ConnectionTriage {
         };
     }
 
+    private EventLoopGroup loops(Lane lane) {
+        return switch (lane) {
+            case CONTROL -> threads.memberLoop();
+            case OPERATOR -> threads.operatorLoop();
+            case CLIENT, FORWARDING -> threads.eventLoops();
+        };
+    }
+
     private Semaphore slots(Lane lane) {
         return lane == Lane.OPERATOR ? operators : members;
     }
@@ -173,7 +182,7 @@ public final class ConnectionTriage {
             Lane lane = Lane.of(first);
             if (lane != Lane.CLIENT && slots(lane).tryAcquire()) {
                 lane.mark(this);
-                EventLoop loop = (lane == Lane.CONTROL ? threads.memberLoop() : threads.eventLoops()).next();
+                EventLoop loop = loops(lane).next();
                 loop.execute(() -> serve(loop, first));
             } else if (count > 0 && counted) {
                 EventLoop loop = threads.eventLoops().next();

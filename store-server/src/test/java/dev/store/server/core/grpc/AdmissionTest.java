@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.v1.ClientLoad;
+import dev.store.server.core.admission.Lane;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.ThirdPartyServices;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.peer.ClusterGuard;
 import dev.store.server.core.peer.GrpcMembers;
@@ -18,7 +20,12 @@ import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +93,26 @@ class AdmissionTest {
             released.complete(true);
             TestCluster.await("the end of the delay", () -> port.load().check() == ClientLoad.CLIENT_LOAD_UNSPECIFIED);
         } finally {
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void anOperatorIsServedWhileClientsWait() throws Exception {
+        Server server = port.add(ThirdPartyServices.open(
+                        new HealthStatusManager().getHealthService().bindService()))
+                .start();
+        threads.eventLoops().forEach(loop -> loop.execute(released::join));
+        ManagedChannel channel = NettyChannelBuilder.forAddress(listen.host(), listen.port())
+                .usePlaintext()
+                .flowControlWindow(Lane.OPERATOR.windowBytes())
+                .build();
+        try {
+            assertThat(HealthGrpc.newFutureStub(channel).check(HealthCheckRequest.getDefaultInstance()))
+                    .succeedsWithin(minute);
+        } finally {
+            released.complete(true);
+            channel.shutdownNow();
             server.shutdownNow();
         }
     }
