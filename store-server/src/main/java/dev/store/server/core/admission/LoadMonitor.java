@@ -29,6 +29,7 @@ public final class LoadMonitor {
     private final Map<EventExecutor, AtomicInteger> loops = new ConcurrentHashMap<>();
 
     private final AtomicBoolean backlog = new AtomicBoolean();
+    private final AtomicBoolean delay = new AtomicBoolean();
 
     private final AtomicInteger refusalChecksLeft = new AtomicInteger();
     private volatile String refusal = "";
@@ -46,6 +47,11 @@ public final class LoadMonitor {
     /** Records that a heartbeat, or a connection that may carry one, was refused or had to wait. */
     public void noteBacklog() {
         backlog.set(true);
+    }
+
+    /** Records that a request has waited a second for an event loop, outside the loop's own queue. */
+    public void noteDelay() {
+        delay.set(true);
     }
 
     /** Records that a call was refused because the member is full. */
@@ -74,6 +80,9 @@ public final class LoadMonitor {
                 delayedUntilCheck = checks + HELD_CHECKS;
             }
         });
+        if (delay.getAndSet(false)) {
+            delayedUntilCheck = checks + HELD_CHECKS;
+        }
         if (backlog.getAndSet(false)) {
             backlogUntilCheck = checks + HELD_CHECKS;
         }

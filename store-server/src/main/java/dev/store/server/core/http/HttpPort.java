@@ -100,7 +100,7 @@ public final class HttpPort {
     public HttpServer start(Endpoint listen) throws IOException {
         HttpServer server = startServer(true);
         Channel listener = server.listener();
-        HttpHandover handover = new HttpHandover(() -> CompletableFuture.completedFuture(listener), this::noteBacklog);
+        HttpHandover handover = new HttpHandover(() -> CompletableFuture.completedFuture(listener), this::noteDelay);
         try {
             return server.behind(HandoverPort.open(listen, tls, handover, listener.eventLoop(), IDLE, this::count));
         } catch (IOException e) {
@@ -184,8 +184,13 @@ public final class HttpPort {
         }
     }
 
-    /** Records that connections wait for a server that is busy or still starting. */
-    void noteBacklog() {
+    /** Records that a new connection waits long. An HTTP client opens one for each heartbeat that it retries. */
+    void noteDelay() {
+        grpc.load().noteDelay();
+    }
+
+    /** Records that connections wait for a server that is still starting. */
+    void noteStarting() {
         grpc.load().noteBacklog();
     }
 

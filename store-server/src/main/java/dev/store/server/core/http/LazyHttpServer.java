@@ -36,7 +36,7 @@ public final class LazyHttpServer implements AutoCloseable {
      */
     public LazyHttpServer(HttpPort routes) {
         this.routes = routes;
-        this.handover = new HttpHandover(this::listener, routes::noteBacklog);
+        this.handover = new HttpHandover(this::listener, routes::noteDelay);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class LazyHttpServer implements AutoCloseable {
         if (server == null || server.isCompletedExceptionally()) {
             server = CompletableFuture.supplyAsync(this::serve, task -> new Thread(task, "store-http-start").start());
         } else if (!server.isDone()) {
-            routes.noteBacklog();
+            routes.noteStarting();
         }
         return server.thenApply(HttpServer::listener);
     }

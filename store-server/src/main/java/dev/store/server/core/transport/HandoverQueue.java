@@ -28,12 +28,12 @@ final class HandoverQueue {
     private static final int MIN_READ_BYTES = 256;
 
     private final AdaptiveLifoSemaphore permits;
-    private final Runnable onBacklog;
+    private final Runnable onDelay;
 
-    /** @param onBacklog called for each connection that waits long */
-    HandoverQueue(Runnable onBacklog, LongSupplier nanoClock) {
+    /** @param onDelay called for each connection that waits long */
+    HandoverQueue(Runnable onDelay, LongSupplier nanoClock) {
         this.permits = new AdaptiveLifoSemaphore(MAX_IN_TRANSIT, nanoClock);
-        this.onBacklog = onBacklog;
+        this.onDelay = onDelay;
     }
 
     /**
@@ -74,7 +74,7 @@ final class HandoverQueue {
         public void handlerAdded(ChannelHandlerContext context) {
             setTimer(context, AdaptiveLifoSemaphore.SHORT_WAIT, () -> {
                 waitedLong = true;
-                onBacklog.run();
+                onDelay.run();
                 setTimer(context, MAX_WAIT.minus(AdaptiveLifoSemaphore.SHORT_WAIT), () -> close(context));
                 if (context.channel() instanceof DuplexChannel socket && socket.isInputShutdown()) {
                     close(context);

@@ -31,10 +31,10 @@ public final class HttpHandover {
      *
      * @param listener supplies the HTTP server's listening channel; called for each connection, and not before the
      *     first
-     * @param onBacklog called for each connection that waits long for the running server
+     * @param onDelay called for each connection that waits long for the running server
      */
-    public HttpHandover(Supplier<CompletableFuture<Channel>> listener, Runnable onBacklog) {
-        this.queue = new HandoverQueue(onBacklog, System::nanoTime);
+    public HttpHandover(Supplier<CompletableFuture<Channel>> listener, Runnable onDelay) {
+        this.queue = new HandoverQueue(onDelay, System::nanoTime);
         this.listener = listener;
     }
 

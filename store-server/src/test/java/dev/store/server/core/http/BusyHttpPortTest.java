@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.linecorp.armeria.common.HttpResponse;
+import dev.store.raft.v1.ClientLoad;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -44,6 +45,7 @@ class BusyHttpPortTest extends HttpPortFixture {
             Socket gone = send(busy, "/ping");
             gone.shutdownOutput();
             assertThat(gone.getInputStream().readAllBytes()).isEmpty();
+            assertThat(grpc.load().check()).isEqualTo(ClientLoad.CLIENT_LOAD_DELAYED);
             resume.countDown();
             for (Socket socket : patient) {
                 assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");

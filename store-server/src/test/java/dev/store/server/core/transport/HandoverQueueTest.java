@@ -20,8 +20,8 @@ class HandoverQueueTest {
     private final List<Client> clients = new ArrayList<>();
     private final List<String> started = new ArrayList<>();
     private long nanos;
-    private int backlogs;
-    private final HandoverQueue queue = new HandoverQueue(() -> backlogs++, () -> nanos);
+    private int delays;
+    private final HandoverQueue queue = new HandoverQueue(() -> delays++, () -> nanos);
 
     @BeforeEach
     void fill() {
@@ -69,7 +69,7 @@ class HandoverQueueTest {
         finish(0, 1);
         advance(HandoverQueue.MAX_WAIT);
         assertThat(started).containsExactly("a", "b");
-        assertThat(backlogs).isZero();
+        assertThat(delays).isZero();
     }
 
     @Test
@@ -80,7 +80,7 @@ class HandoverQueueTest {
         finish(0, 1);
         advance(HandoverQueue.MAX_WAIT);
         assertThat(started).containsExactly("new", "patient");
-        assertThat(backlogs).isOne();
+        assertThat(delays).isOne();
         assertThat(patient.isOpen()).isTrue();
         assertThat(patient.config().isAutoRead()).isFalse();
     }
