@@ -9,13 +9,15 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /**
  * A Kafka client that stops at its first failure. Each round creates a topic, which makes the brokers write to
- * ZooKeeper, and sends a record through each of the 50 partitions of another topic.
+ * ZooKeeper, and sends a record through each of the 50 partitions of another topic. If the creation of a topic times
+ * out, the client reports that and continues, and the script checks the cause.
  */
 public class Traffic {
     private static final int PARTITIONS = 50;
@@ -62,7 +64,9 @@ public class Traffic {
                     .get();
         } catch (ExecutionException e) {
             // After a lost connection, Kafka repeats a write that may have succeeded.
-            if (!(e.getCause() instanceof TopicExistsException)) {
+            if (e.getCause() instanceof TimeoutException) {
+                System.out.println("timed out: " + topic);
+            } else if (!(e.getCause() instanceof TopicExistsException)) {
                 throw e;
             }
         }
