@@ -77,9 +77,22 @@ final class ConfigurationModel implements Model {
         }
 
         boolean isUpToDate() {
-            return models.entrySet().stream()
-                    .allMatch(
-                            entry -> Objects.equals(entry.getValue().seenBy(instance), text(seen.get(entry.getKey()))));
+            return models.entrySet().stream().allMatch(entry -> hasNewest(entry.getKey(), entry.getValue()));
+        }
+
+        /** Texts repeat, so a subscriber that is behind can already have the right one. */
+        private boolean hasNewest(String name, EntryModel model) {
+            List<Long> required = requiredVersions(name, model);
+            List<Long> numbers = received.getOrDefault(name, List.of());
+            return (required.isEmpty() || numbers.contains(required.get(required.size() - 1)))
+                    && Objects.equals(model.seenBy(instance), text(seen.get(name)));
+        }
+
+        private List<Long> requiredVersions(String name, EntryModel model) {
+            long first = completeFrom.getOrDefault(name, 0L);
+            return model.activeVersions().stream()
+                    .filter(number -> number >= first)
+                    .toList();
         }
 
         private static @Nullable String text(@Nullable ConfigVersion version) {
@@ -107,9 +120,7 @@ final class ConfigurationModel implements Model {
                     at += found + 1;
                 }
                 Model.expect(
-                        model.activeVersions().stream()
-                                .filter(number -> number >= completeFrom.getOrDefault(name, 0L))
-                                .allMatch(numbers::contains),
+                        numbers.containsAll(requiredVersions(name, model)),
                         "%s received %s of %s, but the active versions were %s",
                         instance,
                         numbers,
