@@ -7,6 +7,7 @@ import dev.store.api.error.StoreException;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
@@ -45,8 +46,8 @@ public final class Sockets {
 
     private static final int CLOSE_MILLIS = 250;
 
-    /** The first heartbeat usually follows a registration within this time. */
-    private static final int FIRST_HEARTBEAT_SECONDS = 10;
+    /** A heartbeat usually follows a registration, or a heartbeat that has timed out, within this time. */
+    private static final int NEXT_HEARTBEAT_SECONDS = 10;
 
     /** This many busy HTTP connections come on top of the wanted number, so that they take no room from gRPC. */
     private static final int HTTP_CONNECTIONS = 10_000;
@@ -91,6 +92,7 @@ public final class Sockets {
         boolean called;
         boolean registered;
         boolean sentHeartbeats;
+        boolean heartbeatExpected;
         boolean busy;
         boolean http;
         boolean closed;
@@ -269,6 +271,7 @@ public final class Sockets {
     private synchronized boolean tryBegin(Usage usage, WorkClass work, boolean http) {
         usage.called = true;
         usage.sentHeartbeats |= work == WorkClass.HEARTBEAT && !http;
+        usage.heartbeatExpected |= work == WorkClass.HEARTBEAT && usage.registered;
         // A connection that got in with a heartbeat is an admitted application, and may do everything.
         if (!usage.busy) {
             int limit =
@@ -302,11 +305,23 @@ public final class Sockets {
         Usage usage = connection.attr(USAGE).get();
         if (usage != null && !usage.registered) {
             usage.registered = true;
-            usage.calls++;
-            var timer = connection.eventLoop().schedule(() -> {}, FIRST_HEARTBEAT_SECONDS, TimeUnit.SECONDS);
-            timer.addListener(over -> end(connection));
-            connection.closeFuture().addListener(closed -> timer.cancel(false));
+            hold(usage);
         }
+    }
+
+    /** Counts a call until the next heartbeat is due, or the connection closes. */
+    @GuardedBy("this")
+    private void hold(Usage usage) {
+        Channel connection = usage.connection;
+        usage.calls++;
+        usage.heartbeatExpected = false;
+        var timer = connection.eventLoop().schedule(() -> {}, NEXT_HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+        ChannelFutureListener cancel = closed -> timer.cancel(false);
+        connection.closeFuture().addListener(cancel);
+        timer.addListener(over -> {
+            connection.closeFuture().removeListener(cancel);
+            end(connection);
+        });
     }
 
     /** Ends a call that {@link #begin} has admitted. */
@@ -314,6 +329,10 @@ public final class Sockets {
         Usage usage = connection == null ? null : connection.attr(USAGE).get();
         if (usage != null) {
             synchronized (this) {
+                // Under overload, heartbeat streams time out. A new application must not take the room meanwhile.
+                if (usage.calls == 1 && usage.busy && usage.heartbeatExpected && !usage.closed) {
+                    hold(usage);
+                }
                 if (--usage.calls == 0) {
                     busy -= usage.busy ? 1 : 0;
                     busyWithHttp -= usage.busy && usage.http ? 1 : 0;

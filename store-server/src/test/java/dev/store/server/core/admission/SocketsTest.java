@@ -104,6 +104,33 @@ class SocketsTest {
     }
 
     @Test
+    void aRegisteredApplicationKeepsItsRoomAfterEachHeartbeatStream() {
+        List<EmbeddedChannel> registered =
+                Stream.generate(this::connect).limit(10).toList();
+        for (EmbeddedChannel connection : registered) {
+            sockets.begin(connection, WorkClass.CHANGE);
+            sockets.reserveForHeartbeats(connection);
+            sockets.end(connection);
+        }
+        EmbeddedChannel surplus = connect();
+        for (int stream = 0; stream < 2; stream++) {
+            for (EmbeddedChannel connection : registered) {
+                sockets.begin(connection, WorkClass.HEARTBEAT);
+                connection.advanceTimeBy(10, TimeUnit.SECONDS);
+                connection.runPendingTasks();
+                sockets.end(connection);
+            }
+            assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE)).hasMessageContaining("in use: 10");
+        }
+
+        registered.get(0).finish();
+        sockets.begin(surplus, WorkClass.CHANGE);
+        registered.get(1).advanceTimeBy(10, TimeUnit.SECONDS);
+        registered.get(1).runPendingTasks();
+        sockets.begin(connect(), WorkClass.CHANGE);
+    }
+
+    @Test
     void anApplicationKeepsItsConnectionBetweenTwoHeartbeatStreams() {
         EmbeddedChannel application = connect();
         sockets.begin(application, WorkClass.HEARTBEAT);
