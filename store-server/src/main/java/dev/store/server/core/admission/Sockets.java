@@ -270,8 +270,11 @@ public final class Sockets {
 
     private synchronized boolean tryBegin(Usage usage, WorkClass work, boolean http) {
         usage.called = true;
-        usage.sentHeartbeats |= work == WorkClass.HEARTBEAT && !http;
-        usage.heartbeatExpected |= work == WorkClass.HEARTBEAT && usage.registered;
+        // The application may have registered on an earlier connection, or through another member.
+        if (work == WorkClass.HEARTBEAT && !http) {
+            usage.sentHeartbeats = true;
+            usage.heartbeatExpected = true;
+        }
         // A connection that got in with a heartbeat is an admitted application, and may do everything.
         if (!usage.busy) {
             int limit =

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits on connections. */
 class SocketsTest {
@@ -103,14 +105,17 @@ class SocketsTest {
         sockets.begin(connect(), WorkClass.CHANGE);
     }
 
-    @Test
-    void aRegisteredApplicationKeepsItsRoomAfterEachHeartbeatStream() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRegisteredApplicationKeepsItsRoomAfterEachHeartbeatStream(boolean reconnected) {
         List<EmbeddedChannel> registered =
                 Stream.generate(this::connect).limit(10).toList();
-        for (EmbeddedChannel connection : registered) {
-            sockets.begin(connection, WorkClass.CHANGE);
-            sockets.reserveForHeartbeats(connection);
-            sockets.end(connection);
+        if (!reconnected) {
+            for (EmbeddedChannel connection : registered) {
+                sockets.begin(connection, WorkClass.CHANGE);
+                sockets.reserveForHeartbeats(connection);
+                sockets.end(connection);
+            }
         }
         EmbeddedChannel surplus = connect();
         for (int stream = 0; stream < 2; stream++) {
@@ -131,13 +136,13 @@ class SocketsTest {
     }
 
     @Test
-    void anApplicationKeepsItsConnectionBetweenTwoHeartbeatStreams() {
-        EmbeddedChannel application = connect();
-        sockets.begin(application, WorkClass.HEARTBEAT);
-        sockets.end(application);
+    void anApplicationWithoutRoomKeepsItsConnectionBetweenTwoHeartbeatStreams() {
         for (int i = 0; i < 11; i++) {
             sockets.begin(connect(), WorkClass.ADMINISTRATION);
         }
+        EmbeddedChannel application = connect();
+        sockets.begin(application, WorkClass.HEARTBEAT);
+        sockets.end(application);
 
         nanos += 2_000_000_000L;
         assertThat(sockets.tryOpen()).isFalse();
