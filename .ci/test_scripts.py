@@ -124,8 +124,9 @@ class ReleaseTest(Checkout):
 
     def test_a_named_stage_runs_again_and_can_lose_its_pass(self):
         self.shell(".ci/release")
+        self.commit()
         self.assertEqual(self.ran("FIRST=false .ci/release first", 1), [])
-        self.assertEqual(self.ran(".ci/release"), ["first"])
+        self.assertEqual(self.ran("git checkout -q . && .ci/release"), ["first"])
 
     def test_a_change_of_the_product_starts_again(self):
         self.shell(".ci/release")
@@ -140,6 +141,14 @@ class ReleaseTest(Checkout):
             self.write(name, "changed")
         self.commit()
         self.assertEqual(self.ran(".ci/release"), ["first"])
+
+    def test_a_clone_continues_with_the_committed_outcomes_and_the_same_seed(self):
+        self.shell("FIRST=false .ci/release", 1)
+        self.commit()
+        self.assertEqual(self.ran("git clone -q . target/clone && target/clone/.ci/release"), ["first"])
+        logs = "target/release/*/first.log target/clone/target/release/*/first.log"
+        here, there = self.shell(f"grep -oh 'seed [0-9]*' {logs}").splitlines()
+        self.assertEqual(here, there)
 
     def test_a_changed_checkout_earns_no_pass(self):
         self.assertEqual(self.ran("FIRST='touch change' .ci/release", 1), ["first"])
