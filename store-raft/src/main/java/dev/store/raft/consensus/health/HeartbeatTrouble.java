@@ -148,7 +148,9 @@ public final class HeartbeatTrouble {
         if (next != null && problem == null) {
             LOG.warn("{}", next);
         } else if (next == null && problem != null) {
-            LOG.info("expiry resumed{}", trouble == null ? "" : ", because the pause reached its limit: " + trouble);
+            // A member that has lost its leadership times no leases, but still has the followers' last reports.
+            boolean atLimit = trouble != null && leases.size() > 0;
+            LOG.info("expiry resumed{}", atLimit ? ", because the pause reached its limit: " + trouble : "");
         }
         problem = next;
     }

@@ -2,14 +2,21 @@ package dev.store.raft.consensus.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.HealthReport;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests which reports make the leader pause expiry. */
 class HeartbeatTroubleTest {
@@ -17,7 +24,8 @@ class HeartbeatTroubleTest {
     private static final ClientLoad BACKLOG = ClientLoad.CLIENT_LOAD_BACKLOG;
     private static final ClientLoad DELAYED = ClientLoad.CLIENT_LOAD_DELAYED;
 
-    private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> 0);
+    private long nanos;
+    private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
     private final HeartbeatTrouble trouble = new HeartbeatTrouble(keeper);
     private long term;
 
@@ -29,6 +37,43 @@ class HeartbeatTroubleTest {
                 .isEqualTo("expiry of leases and instances is paused: member \"b\" delays heartbeats");
         assertThat(pausesAfter(1, NORMAL)).isFalse();
         assertThat(trouble.problem()).isNull();
+    }
+
+    @Test
+    void theLogBlamesTheLimitOnlyIfThePauseHasReachedIt() {
+        Logger logger = (Logger) LoggerFactory.getLogger(HeartbeatTrouble.class);
+        Thread test = Thread.currentThread();
+        List<String> resumptions = new ArrayList<>();
+        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (Thread.currentThread().equals(test) && event.getLevel().equals(Level.INFO)) {
+                    resumptions.add(event.getFormattedMessage());
+                }
+            }
+        };
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            elect(1);
+            pausesAfter(3, DELAYED);
+            keeper.follow();
+            pausesAfter(1, DELAYED);
+
+            elect(1);
+            pausesAfter(3, DELAYED);
+            nanos += TimeUnit.MINUTES.toNanos(2);
+            pausesAfter(1, DELAYED);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+        }
+
+        assertThat(resumptions)
+                .containsExactly(
+                        "expiry resumed",
+                        "expiry resumed, because the pause reached its limit: member \"b\" delays heartbeats");
     }
 
     @Test
