@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class Client implements Call.Factory {
     private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(25), Duration.ofMillis(500));
+    private static final Comparator<Member> BY_END_OF_PENALTY =
+            Comparator.comparingLong(member -> member.avoidUntilNanos);
     static final Backoff RESUBSCRIBE = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -85,7 +87,7 @@ final class Client implements Call.Factory {
             List<Member> usable =
                     members.stream().filter(member -> !member.isAvoided()).toList();
             current = usable.isEmpty()
-                    ? Collections.min(members, Comparator.comparingLong(member -> member.avoidUntilNanos))
+                    ? Collections.min(members, BY_END_OF_PENALTY)
                     : usable.get(ThreadLocalRandom.current().nextInt(usable.size()));
         }
         return current;
@@ -93,7 +95,8 @@ final class Client implements Call.Factory {
 
     /**
      * Without a spare file, stays on an open connection. Closing it would end subscriptions or a TLS handshake that a real
-     * client keeps, and repeating them would delay the next heartbeats in turn.
+     * client keeps, and repeating them would delay the next heartbeats in turn. The open connections take turns as their
+     * calls fail, because a member may leave a new one waiting for a minute.
      */
     private Member pickWithinFiles(Member wanted) {
         if (generator.extraConnections < generator.maxExtraConnections
@@ -104,7 +107,7 @@ final class Client implements Call.Factory {
                 .filter(member -> member.grpc != null
                         && member.grpc.acceptsCalls()
                         && (member.grpc.isEstablished() || !member.grpc.isIdle()))
-                .findFirst()
+                .min(BY_END_OF_PENALTY)
                 .orElse(wanted);
     }
 

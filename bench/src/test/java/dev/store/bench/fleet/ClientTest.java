@@ -1,0 +1,57 @@
+package dev.store.bench.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.DiscoveryGrpc;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a simulated application chooses among members that never respond. */
+class ClientTest {
+    @Test
+    void withoutASpareFileAFailedCallMovesToAnotherOpenConnection() throws Exception {
+        var method = DiscoveryGrpc.getHeartbeatStreamMethod();
+        try (ServerSocket first = listen();
+                ServerSocket second = listen();
+                ServerSocket third = listen();
+                Generator generator =
+                        new Generator(List.of(endpoint(first), endpoint(second), endpoint(third)), null)) {
+            Client client = new Client(generator, "127.0.0.1", 0, null);
+            Set<Integer> tried = new HashSet<>();
+            generator.run(() -> {
+                generator.maxExtraConnections = 1;
+                client.openInTurn(tried, method, response -> {}, error -> {});
+                client.openInTurn(tried, method, response -> {}, error -> {});
+            });
+            CompletableFuture<StoreException> failure = new CompletableFuture<>();
+            generator.run(() -> {
+                // The third member has its turn, so both calls need one of the two connections.
+                client.openInTurn(tried, method, response -> {}, error -> {}).timeOut();
+                client.open(method, response -> {}, failure::complete);
+            });
+
+            try (Socket accepted = second.accept()) {
+                assertThat(accepted.getInputStream().read()).isNotNegative();
+            }
+
+            assertThat(failure.get(30, TimeUnit.SECONDS).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
+        }
+    }
+
+    private static ServerSocket listen() throws Exception {
+        return new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    }
+
+    private static String endpoint(ServerSocket member) {
+        return "127.0.0.1:" + member.getLocalPort();
+    }
+}
