@@ -10,6 +10,7 @@ import dev.store.harness.Await;
 import dev.store.harness.HarnessException;
 import io.grpc.Deadline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class FleetRun implements AutoCloseable {
     private static final int WAVE = 25;
     private static final int PUBLICATIONS = 7;
     private static final int ENTRY_BYTES = 1_024;
+    private static final int DESCRIBED_EXPIRIES = 100;
     private static final double MIB = 1 << 20;
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -334,6 +336,7 @@ final class FleetRun implements AutoCloseable {
                         && expiry.revision() <= period.lastRevision
                         && period.healthy.contains(expiry.id())) {
                     ids.add(expiry.id());
+                    describeExpiry(ids, expiry.id() + " expired at revision " + expiry.revision());
                 }
             }
             after = period.lastRevision;
@@ -343,10 +346,20 @@ final class FleetRun implements AutoCloseable {
                 .findFirst()
                 .filter(period -> period.healthy.contains(id))
                 .map(period -> expired.get(period.row))
-                .ifPresent(ids -> ids.add(id)));
+                .ifPresent(ids -> {
+                    ids.add(id);
+                    describeExpiry(ids, id + " last changed its health at " + Instant.ofEpochMilli(millis));
+                }));
         expired.forEach(
                 (row, ids) -> put(row, history.isPresent() && healthChanges.isPresent() ? ids.size() : Row.TIMED_OUT));
         generator.get(generator::takeFailures).forEach(progress);
+    }
+
+    /** Logs the first expiries of a row, so that they can be matched with the nodes' logs. */
+    private void describeExpiry(Set<String> expired, String description) {
+        if (expired.size() <= DESCRIBED_EXPIRIES) {
+            progress.accept("instance " + description);
+        }
     }
 
     /** Runs a call of the operator. The result is empty after the deadline. */
