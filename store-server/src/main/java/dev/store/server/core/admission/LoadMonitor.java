@@ -25,6 +25,9 @@ public final class LoadMonitor {
     /** A refusal is a problem of the member for this many checks. */
     private static final int REFUSAL_CHECKS = 40;
 
+    /** A shorter wait of a new connection leaves an instance with the default TTL enough time for its heartbeat. */
+    private static final Duration HARMFUL_WAIT = Duration.ofSeconds(3);
+
     /** The number of checks since each event loop last ran a probe. */
     private final Map<EventExecutor, AtomicInteger> loops = new ConcurrentHashMap<>();
 
@@ -52,6 +55,17 @@ public final class LoadMonitor {
     /** Records that a request has waited a second for an event loop, outside the loop's own queue. */
     public void noteDelay() {
         delay.set(true);
+    }
+
+    /**
+     * Records that a new connection has waited for its event loop. A full member's refusals send registered applications to
+     * new connections, together with their heartbeats. So a long wait on such a member is a delay.
+     */
+    public void noteWaitingConnection(Duration waited) {
+        noteBacklog();
+        if (waited.compareTo(HARMFUL_WAIT) >= 0 && refusalChecksLeft.get() > 0) {
+            noteDelay();
+        }
     }
 
     /** Records that a call was refused because the member is full. */

@@ -203,7 +203,7 @@ public final class ConnectionTriage {
                 serve(loop, first);
                 return;
             }
-            load.noteBacklog();
+            load.noteWaitingConnection(Duration.ofNanos(waitedNanos));
             ByteBuffer all = ByteBuffer.allocate(first.length + FIRST_BYTES).put(first);
             // A TLS client that gives up may send an alert first. Only in plain text can a complete request precede the
             // end of input.
