@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how a simulated application chooses among members that never respond. */
 class ClientTest {
+    private static final int TIMEOUT_MILLIS = 30_000;
+
     @Test
     void withoutASpareFileAFailedCallMovesToAnotherOpenConnection() throws Exception {
         var method = DiscoveryGrpc.getHeartbeatStreamMethod();
@@ -40,15 +42,19 @@ class ClientTest {
             });
 
             try (Socket accepted = second.accept()) {
+                accepted.setSoTimeout(TIMEOUT_MILLIS);
                 assertThat(accepted.getInputStream().read()).isNotNegative();
             }
 
-            assertThat(failure.get(30, TimeUnit.SECONDS).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
+            assertThat(failure.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).code())
+                    .isEqualTo(ErrorCode.CONNECTION_LOST);
         }
     }
 
     private static ServerSocket listen() throws Exception {
-        return new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        member.setSoTimeout(TIMEOUT_MILLIS);
+        return member;
     }
 
     private static String endpoint(ServerSocket member) {

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Tests which reports make the leader pause expiry. */
+@Isolated("reads the log")
 class HeartbeatTroubleTest {
     private static final ClientLoad NORMAL = ClientLoad.CLIENT_LOAD_UNSPECIFIED;
     private static final ClientLoad BACKLOG = ClientLoad.CLIENT_LOAD_BACKLOG;
@@ -42,12 +44,11 @@ class HeartbeatTroubleTest {
     @Test
     void theLogBlamesTheLimitOnlyIfThePauseHasReachedIt() {
         Logger logger = (Logger) LoggerFactory.getLogger(HeartbeatTrouble.class);
-        Thread test = Thread.currentThread();
         List<String> resumptions = new ArrayList<>();
         AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                if (Thread.currentThread().equals(test) && event.getLevel().equals(Level.INFO)) {
+                if (event.getLevel().equals(Level.INFO)) {
                     resumptions.add(event.getFormattedMessage());
                 }
             }
