@@ -7,12 +7,17 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/** ZooKeeper's own client, connected to one node. Its requests wait for the connection. */
+/** ZooKeeper's own client, connected to one node. */
 public final class ZooKeeperClient extends ZooKeeper {
     private static final int TIMEOUT_MS = 40_000;
 
+    /**
+     * Waits for a session. A new cluster closes connections until it has a leader and its feature level. The client then connects
+     * again, but fails the requests that it has queued.
+     */
     public ZooKeeperClient(TestCluster.Node node) throws IOException {
         super("127.0.0.1:" + node.zooKeeperPort(), TIMEOUT_MS, event -> {});
+        TestCluster.await("a ZooKeeper session", () -> getState().isConnected());
     }
 
     /** Authenticates with a token of Store. */

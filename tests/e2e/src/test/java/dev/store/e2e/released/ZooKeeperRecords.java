@@ -3,6 +3,7 @@ package dev.store.e2e.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.harness.Await;
 import dev.store.harness.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ final class ZooKeeperRecords {
 
     /** The session stays open. */
     void record() throws IOException, KeeperException, InterruptedException {
-        ZooKeeper client = new ZooKeeper(address, TIMEOUT_MS, event -> {});
+        ZooKeeper client = connect();
         client.addAuthInfo("digest", DIGEST);
         client.create("/app", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
         client.create("/app/gone", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -68,7 +69,7 @@ final class ZooKeeperRecords {
             return;
         }
         List<String> recorded = Files.readAllLines(file);
-        try (ZooKeeper fresh = new ZooKeeper(address, TIMEOUT_MS, event -> {});
+        try (ZooKeeper fresh = connect();
                 ZooKeeper resumed = new ZooKeeper(
                         address,
                         TIMEOUT_MS,
@@ -87,6 +88,13 @@ final class ZooKeeperRecords {
                 assertThat(resumed.getEphemerals()).containsExactly("/app/lock-0000000001");
             }
         }
+    }
+
+    /** Waits for a session, because a refused connection would fail the first request. */
+    private ZooKeeper connect() throws IOException {
+        ZooKeeper client = new ZooKeeper(address, TIMEOUT_MS, event -> {});
+        Await.until(Await.TIMEOUT, "a session", () -> client.getState().isConnected());
+        return client;
     }
 
     private static void describe(ZooKeeper client, String path, List<String> lines)
