@@ -192,6 +192,23 @@ public final class Calls {
                 .filter(member -> tried.contains(member.address()))
                 .toList());
         tried.add(endpoint.address());
+        return streamAt(endpoint, method, listener);
+    }
+
+    /** Whether the client has an established connection to the member at this address. */
+    public boolean isConnected(String address) {
+        return scope.context.endpoints().all().stream()
+                .anyMatch(member -> member.address().equals(address) && member.isConnected());
+    }
+
+    /** Opens a stream on an established connection, without preferring its member; returns null if the client has none. */
+    public <Q, R> @Nullable Stream<Q> streamIfConnected(MethodDescriptor<Q, R> method, StreamListener<R> listener) {
+        Endpoint endpoint = scope.context.endpoints().pickConnected();
+        return endpoint == null ? null : streamAt(endpoint, method, listener);
+    }
+
+    private static <Q, R> Stream<Q> streamAt(
+            Endpoint endpoint, MethodDescriptor<Q, R> method, StreamListener<R> listener) {
         OpenStream<Q, R> stream = new OpenStream<>(endpoint, method, listener);
         stream.open();
         return stream;

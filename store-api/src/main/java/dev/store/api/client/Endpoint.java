@@ -21,7 +21,7 @@ final class Endpoint {
     private volatile @Nullable ManagedChannel channel;
     private long openedNanos;
     private volatile int failures;
-    private volatile long avoidUntilNanos;
+    private volatile long avoidUntilNanos = System.nanoTime();
     private volatile boolean failedSinceChosen;
     private volatile boolean closed;
 
@@ -53,6 +53,12 @@ final class Endpoint {
     boolean isInUse() {
         ManagedChannel open = channel;
         return !leaveActions.isEmpty() || (open != null && open.getState(false) != ConnectivityState.IDLE);
+    }
+
+    /** Whether the connection is established, including its TLS handshake. */
+    boolean isConnected() {
+        ManagedChannel open = channel;
+        return open != null && open.getState(false) == ConnectivityState.READY;
     }
 
     /** Ends the registered streams. The connection closes when its other calls have completed, and a new call opens another. */

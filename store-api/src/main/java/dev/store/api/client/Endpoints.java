@@ -118,6 +118,16 @@ final class Endpoints {
         return soonest != null ? soonest : present;
     }
 
+    /** The member with an established connection whose penalty ends first; null if there is none. */
+    @Nullable
+    Endpoint pickConnected() {
+        long now = System.nanoTime();
+        return ranked().stream()
+                .filter(Endpoint::isConnected)
+                .min(Comparator.comparingLong(member -> member.avoidUntilNanos() - now))
+                .orElse(null);
+    }
+
     /** The endpoint with this address, which need not be among those that {@link #pick} chooses from. */
     synchronized Endpoint at(String address) {
         for (Endpoint endpoint : all) {

@@ -46,6 +46,19 @@ final class HeartbeatSender {
      */
     private static final long LONGEST_INTERVAL_NANOS = 30_000_000_000L;
 
+    /**
+     * How a stream was opened. A busy member counts a heartbeat however late it responds, but may leave a new connection waiting, and a
+     * round of such members outlasts a TTL. So after {@link #CLUSTER_FAILURES}, a fallback follows each attempt that had to connect.
+     */
+    private enum Attempt {
+        /** The member has its turn, and the client is connected to it. */
+        CONNECTED,
+        /** The member has its turn, and the client must connect first. */
+        CONNECTING,
+        /** On any established connection, and with the short timeout, because that member may hang. */
+        FALLBACK
+    }
+
     private record Sent(List<RegisteredInstance> instances, long atNanos) {}
 
     private final Calls calls;
@@ -82,6 +95,9 @@ final class HeartbeatSender {
     /** The members that were tried since the last response. */
     @GuardedBy("lock")
     private final List<String> tried = new ArrayList<>();
+
+    @GuardedBy("lock")
+    private Attempt attempt = Attempt.CONNECTED;
 
     /** Jitter factor of the response timeout, so that the clients of a failed member do not all fail over at once. */
     @GuardedBy("lock")
@@ -182,28 +198,38 @@ final class HeartbeatSender {
             request.addRefs(instance.ref());
             dueNanos.put(instance, now + interval(instance));
         }
-        Calls.Stream<HeartbeatRequest> open = stream;
-        if (open == null) {
-            Object token = new Object();
-            streamToken = token;
-            open = calls.stream(
-                    DiscoveryGrpc.getHeartbeatStreamMethod(),
-                    new Calls.StreamListener<>() {
-                        @Override
-                        public void onMessage(HeartbeatResponse response) {
-                            onResponse(token, response);
-                        }
-
-                        @Override
-                        public void onEnd(@Nullable StoreException error) {
-                            ended(token);
-                        }
-                    },
-                    tried);
-            stream = open;
-        }
+        Calls.Stream<HeartbeatRequest> open = stream != null ? stream : openStream();
+        stream = open;
         inFlight.add(new Sent(List.copyOf(instances), now));
         open.send(request.build());
+    }
+
+    @GuardedBy("lock")
+    private Calls.Stream<HeartbeatRequest> openStream() {
+        Object token = new Object();
+        streamToken = token;
+        Calls.StreamListener<HeartbeatResponse> listener = new Calls.StreamListener<>() {
+            @Override
+            public void onMessage(HeartbeatResponse response) {
+                onResponse(token, response);
+            }
+
+            @Override
+            public void onEnd(@Nullable StoreException error) {
+                ended(token);
+            }
+        };
+        var method = DiscoveryGrpc.getHeartbeatStreamMethod();
+        if (failures >= CLUSTER_FAILURES && attempt == Attempt.CONNECTING) {
+            Calls.Stream<HeartbeatRequest> fallback = calls.streamIfConnected(method, listener);
+            if (fallback != null) {
+                attempt = Attempt.FALLBACK;
+                return fallback;
+            }
+        }
+        Calls.Stream<HeartbeatRequest> open = calls.stream(method, listener, tried);
+        attempt = calls.isConnected(tried.get(tried.size() - 1)) ? Attempt.CONNECTED : Attempt.CONNECTING;
+        return open;
     }
 
     private void onResponse(Object token, HeartbeatResponse response) {
@@ -267,9 +293,10 @@ final class HeartbeatSender {
      */
     @GuardedBy("lock")
     private long timeoutNanos() {
+        int perTtl = failures < CLUSTER_FAILURES || attempt == Attempt.FALLBACK ? TIMEOUTS_PER_TTL : 3;
         long timeout = LONGEST_WAIT_MS;
         for (RegisteredInstance instance : dueNanos.keySet()) {
-            timeout = Math.min(timeout, instance.ttlMs() / (failures < CLUSTER_FAILURES ? TIMEOUTS_PER_TTL : 3));
+            timeout = Math.min(timeout, instance.ttlMs() / perTtl);
         }
         return (long) (Math.max(timeout, MIN_TIMEOUT_MS) * jitter * 1_000_000);
     }
