@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of one application. For every system, it selects members and retries calls as Store's Java client does: it
- * stays with a member until a call fails there, avoids that member for a growing time, and chooses another at random.
+ * stays with a member until a call fails there, avoids that member for a growing time, and takes the next one in its own random order.
+ * The released client chooses another at random.
  */
 final class Client implements Call.Factory {
     private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
@@ -38,6 +39,7 @@ final class Client implements Call.Factory {
     private final String address;
     private final @Nullable String token;
     private final List<Member> members;
+    private final List<Member> ranking;
     private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
     private final List<Connection> grpcConnections = new ArrayList<>();
     private final List<Connection> httpConnections = new ArrayList<>();
@@ -55,6 +57,10 @@ final class Client implements Call.Factory {
 
         Member(int number) {
             this.number = number;
+        }
+
+        boolean isServed() {
+            return grpc != null && grpc.isServed();
         }
 
         boolean isAvoided() {
@@ -79,18 +85,26 @@ final class Client implements Call.Factory {
         members = IntStream.range(0, generator.members.size())
                 .mapToObj(Member::new)
                 .toList();
+        ranking = new ArrayList<>(members);
+        Collections.shuffle(ranking, ThreadLocalRandom.current());
         current = members.get(first % members.size());
     }
 
     private Member pick() {
         if (current.isAvoided()) {
-            List<Member> usable =
-                    members.stream().filter(member -> !member.isAvoided()).toList();
+            List<Member> usable = Stream.iterate(next(current), this::next)
+                    .limit(members.size())
+                    .filter(member -> !member.isAvoided())
+                    .toList();
             current = usable.isEmpty()
                     ? Collections.min(members, BY_END_OF_PENALTY)
-                    : usable.get(ThreadLocalRandom.current().nextInt(usable.size()));
+                    : usable.get(released ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
         }
         return current;
+    }
+
+    private Member next(Member member) {
+        return ranking.get((ranking.indexOf(member) + 1) % ranking.size());
     }
 
     /**
@@ -185,9 +199,19 @@ final class Client implements Call.Factory {
         }
         pick();
         while (!tried.add(current.number)) {
-            current = members.get((current.number + 1) % members.size());
+            current = next(current);
         }
         return openAt(pickWithinFiles(current), method, receiver, onFailure);
+    }
+
+    /** Opens a call on a connection that its member serves, as the Java client's fallback for heartbeats does; null if there is none. */
+    @Nullable
+    MemberCall openIfServed(MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
+        return members.stream()
+                .filter(Member::isServed)
+                .min(BY_END_OF_PENALTY)
+                .map(member -> openAt(member, method, receiver, onFailure))
+                .orElse(null);
     }
 
     private MemberCall openAt(
@@ -209,11 +233,16 @@ final class Client implements Call.Factory {
                             }
                         },
                         failure),
-                failure);
+                failure,
+                !connection.isServed());
     }
 
-    /** A call whose failure counts against its member. */
-    record MemberCall(Call call, Consumer<StoreException> onFailure) implements Call {
+    /**
+     * A call whose failure counts against its member.
+     *
+     * @param hadToConnect whether the member did not serve the connection yet when the call began
+     */
+    record MemberCall(Call call, Consumer<StoreException> onFailure, boolean hadToConnect) implements Call {
         @Override
         public void send(MessageLite request) {
             call.send(request);

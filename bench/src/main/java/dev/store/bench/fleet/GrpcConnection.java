@@ -49,6 +49,7 @@ final class GrpcConnection extends Connection {
     private final Map<Integer, OpenCall> calls = new HashMap<>();
     private @Nullable ChannelHandlerContext context;
     private int nextId = 1;
+    private boolean greeted;
     private boolean goingAway;
 
     GrpcConnection(Generator generator, @Nullable String token) {
@@ -91,6 +92,11 @@ final class GrpcConnection extends Connection {
 
     boolean acceptsCalls() {
         return !goingAway && !isClosed();
+    }
+
+    /** Whether the member has sent its settings. A gRPC channel is ready only then. */
+    boolean isServed() {
+        return greeted && acceptsCalls();
     }
 
     Call open(MethodDescriptor<?, ?> method, Call.Receiver receiver, Consumer<StoreException> onFailure) {
@@ -220,6 +226,11 @@ final class GrpcConnection extends Connection {
     }
 
     private final class Frames extends Http2FrameAdapter {
+        @Override
+        public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
+            greeted = true;
+        }
+
         @Override
         public int onDataRead(ChannelHandlerContext from, int id, ByteBuf data, int padding, boolean last) {
             generator.receivedBytes += data.readableBytes();

@@ -1,5 +1,7 @@
 package dev.store.bench.fleet;
 
+import com.google.protobuf.ByteString;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HeartbeatOutcome;
@@ -9,6 +11,7 @@ import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,6 +31,7 @@ final class StoreRegistrar extends Registrar {
     private @Nullable RegisterRequest pending;
     private long pendingSinceNanos;
     private Client.@Nullable MemberCall stream;
+    private boolean hadToConnect;
 
     StoreRegistrar(Client client, Profile profile) {
         super(client, profile);
@@ -79,26 +83,31 @@ final class StoreRegistrar extends Registrar {
 
     @Override
     void sendHeartbeat() {
+        boolean inTrouble = !client.released && failuresInARow() >= CLUSTER_FAILURES;
+        boolean fallback = false;
         if (stream == null) {
-            stream = client.openInTurn(
-                    tried,
-                    DiscoveryGrpc.getHeartbeatStreamMethod(),
-                    response -> {
-                        tried.clear();
-                        onHeartbeat(HeartbeatResponse.parseFrom(response).getOutcomes(0)
-                                != HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN);
-                    },
-                    error -> {
-                        stream = null;
-                        onFailure();
-                    });
+            var method = DiscoveryGrpc.getHeartbeatStreamMethod();
+            stream = inTrouble && hadToConnect ? client.openIfServed(method, this::onResponse, this::onEnd) : null;
+            fallback = stream != null;
+            if (stream == null) {
+                stream = client.openInTurn(tried, method, this::onResponse, this::onEnd);
+            }
+            hadToConnect = stream.hadToConnect();
         }
         double jitter = ThreadLocalRandom.current().nextDouble(0.75, 1.25);
-        Duration timeout = client.released || failuresInARow() < CLUSTER_FAILURES
-                ? profile.ttl().dividedBy(TIMEOUTS_PER_TTL)
-                : interval();
+        Duration timeout = inTrouble && !fallback ? interval() : profile.ttl().dividedBy(TIMEOUTS_PER_TTL);
         setTimeout(Duration.ofMillis((long) (jitter * timeout.toMillis())), stream::timeOut);
         stream.send(HeartbeatRequest.newBuilder().addRefs(ref).build());
+    }
+
+    private void onResponse(ByteString response) throws IOException {
+        tried.clear();
+        onHeartbeat(HeartbeatResponse.parseFrom(response).getOutcomes(0) != HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN);
+    }
+
+    private void onEnd(StoreException error) {
+        stream = null;
+        onFailure();
     }
 
     @Override

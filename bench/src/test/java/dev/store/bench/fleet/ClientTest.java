@@ -29,19 +29,20 @@ class ClientTest {
                         new Generator(List.of(endpoint(first), endpoint(second), endpoint(third)), null)) {
             Client client = new Client(generator, "127.0.0.1", 0, null);
             Set<Integer> tried = new HashSet<>();
-            generator.run(() -> {
+            ServerSocket next = generator.get(() -> {
                 generator.maxExtraConnections = 1;
                 client.openInTurn(tried, method, response -> {}, error -> {});
                 client.openInTurn(tried, method, response -> {}, error -> {});
+                return client.member() == 1 ? second : third;
             });
             CompletableFuture<StoreException> failure = new CompletableFuture<>();
             generator.run(() -> {
-                // The third member has its turn, so both calls need one of the two connections.
+                // The last member has its turn, so both calls need one of the two connections.
                 client.openInTurn(tried, method, response -> {}, error -> {}).timeOut();
                 client.open(method, response -> {}, failure::complete);
             });
 
-            try (Socket accepted = second.accept()) {
+            try (Socket accepted = next.accept()) {
                 accepted.setSoTimeout(TIMEOUT_MILLIS);
                 assertThat(accepted.getInputStream().read()).isNotNegative();
             }
