@@ -94,12 +94,15 @@ final class Mirror implements AutoCloseable {
 
     static List<String> callAlone(Server server, Request request) {
         server.connect("X", Handshake.NEW);
+        List<String> lines;
         try (Client client = server.client("X")) {
-            List<String> lines = client.call(request);
+            lines = client.call(request);
             // The response shows whether the connection is still open.
             lines.addAll(client.call(Requests.withoutBody(Opcode.CLOSE_SESSION)));
-            return lines;
         }
+        // The other clients' members may not have applied the write yet.
+        lines.addAll(server.drain());
+        return lines;
     }
 
     @Override
