@@ -250,7 +250,7 @@ class Changes(Check):
         # Only with delta xDS does a proxy report its clusters, which lets it keep them until it has the new routes.
         with self.no_call_fails() if self.api == "DELTA_GRPC" else nullcontext():
             until("the new policy is in use", lambda: self.call().instance == "new")
-            until("the old cluster is gone", lambda: f"{self.service}#old" not in self.envoy.admin("/clusters"))
+            until("the old cluster is gone", lambda: f"{self.service}#old" not in self.envoy.admin("/clusters"), 75)
 
     def member(self):
         """The number of the member that the proxy is connected to."""

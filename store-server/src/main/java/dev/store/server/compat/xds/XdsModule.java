@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class XdsModule implements ServerModule {
     private static final Duration ADDRESS_REFRESH_INTERVAL = Duration.ofSeconds(30);
     private static final Duration PERMISSION_POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
 
     private final ServiceDirectory services;
     private final TrafficPolicies policies;
@@ -80,6 +81,7 @@ public final class XdsModule implements ServerModule {
         serverContext
                 .threads()
                 .every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
+        serverContext.threads().every(TICK_INTERVAL, "unused xDS resources", registry::tick);
         pollPermissions(serverContext);
         ProxyCertificates proxyCertificates =
                 ProxyCertificates.open(serverContext.settings().tls());

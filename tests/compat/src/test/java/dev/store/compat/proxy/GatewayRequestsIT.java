@@ -258,6 +258,22 @@ class GatewayRequestsIT {
                 .containsAllEntriesOf(Map.of("x-a", "1", "x-b", "2", "x-c", "3", "x-d", "WyJyIl0="));
     }
 
+    /** The old issuer stays in the proxy's filter for a grace period. */
+    @Test
+    void theTokensOfAReplacedIssuerAreRefusedAtOnce() throws Exception {
+        String yaml = "jwt: %s\nissuers: {%s: {issuer: i, audience: a, jwks: '%s'}}\n";
+        TokenIssuer old = new TokenIssuer();
+        String nextKeys = new TokenIssuer().keySet();
+        String token = old.bearer("i", "a", "ann", Duration.ofHours(1));
+        gateway.serve(yaml.formatted("old", "old", old.keySet()) + TO_WEB);
+        assertThat(status("/", AUTH, token)).isEqualTo(200);
+
+        for (String jwt : List.of("next", "[next, none]")) {
+            gateway.serve(yaml.formatted(jwt, "next", nextKeys) + TO_WEB);
+            assertThat(status("/", AUTH, token)).as(jwt).isEqualTo(401);
+        }
+    }
+
     @Test
     void keysAreRefreshedAndOutlastChangesOfRoutesWhileTheirServerFails() throws Exception {
         TokenIssuer next = new TokenIssuer();

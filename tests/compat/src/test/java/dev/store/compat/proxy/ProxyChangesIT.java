@@ -9,8 +9,11 @@ import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.harness.Await;
 import dev.store.harness.Ports;
 import io.netty.pkitesting.X509Bundle;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -242,6 +245,41 @@ class ProxyChangesIT {
             running.set(false);
         }
         assertThat(traffic.get()).as("seed %d", seed).containsOnly(200);
+    }
+
+    @Test
+    void aBufferedUploadReachesItsTargetAfterTheRouteHasChanged() throws IOException {
+        gateway("login", "", "maxRequestSize: 1MiB");
+        policy(List.of(), "subsets: {old: {version: 1}}\nroute: {target: {subset: old}}");
+        settle();
+        try (Socket upload = new Socket(InetAddress.getLoopbackAddress(), HTTP)) {
+            upload.setSoTimeout(60_000);
+            BufferedReader responses = RawHttp.reader(upload);
+            String head =
+                    "POST /stream HTTP/1.1\r\nhost: a.shop.test\r\ncontent-length: 1\r\nexpect: 100-continue\r\n\r\n";
+            upload.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+            assertThat(RawHttp.read(responses).status()).isEqualTo(100);
+
+            policy(List.of(), "");
+            settle();
+            upload.getOutputStream().write('x');
+
+            assertThat(RawHttp.read(responses).status()).isEqualTo(200);
+        }
+    }
+
+    /** A second update right after the first can crash Envoy, which is still fetching the keys. */
+    @Test
+    void aRenamedIssuerIsNotRemovedFromTheFilterAtOnce() {
+        gateway("old-name", "", "");
+        settle();
+        gateway("new-name", "", "");
+        settle();
+
+        assertThat(edge.admin("/config_dump?resource=ecds_filters")).contains("old-name", "new-name");
+        assertThat(edge.admin("/config_dump?resource=dynamic_route_configs"))
+                .contains("new-name")
+                .doesNotContain("old-name");
     }
 
     @Test

@@ -113,10 +113,13 @@ public final class GatewayResources implements ProxyResources {
     }
 
     @Override
-    public boolean dropPreviousFilters() {
-        boolean changed = !servedChecks.equals(currentChecks);
+    public boolean hasPreviousFilters() {
+        return !servedChecks.equals(currentChecks);
+    }
+
+    @Override
+    public void dropPreviousFilters() {
         servedChecks = currentChecks;
-        return changed;
     }
 
     @Override

@@ -52,10 +52,13 @@ public interface ProxyResources {
         return true;
     }
 
-    /** The proxy has the newest routes. Drops the parts of filters that only older routes needed, and returns whether there were any. */
-    default boolean dropPreviousFilters() {
+    /** Whether filters have parts that only older routes need. */
+    default boolean hasPreviousFilters() {
         return false;
     }
+
+    /** The proxy has the newest routes. Drops the parts of filters that only older routes needed. */
+    default void dropPreviousFilters() {}
 
     /** The proxy has this version of a route table from an earlier stream. */
     default void restoreRoutes(String name, String version) {}

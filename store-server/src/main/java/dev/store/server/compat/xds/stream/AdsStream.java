@@ -127,7 +127,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
             XdsClient.Builder client = description.toBuilder();
             ackStates.values().forEach(ackState -> client.addKinds(ackState.describe(rejections)));
             if (resources != null) {
-                resources.describe(client, ackStates.values(), about);
+                resources.describe(client, ackStates.values(), about, name -> proxy != null && proxy.isObsolete(name));
             }
             return client.build();
         }
@@ -365,7 +365,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     private void write() {
         writeAll();
-        if (proxy != null && proxy.removeObsolete(order)) {
+        if (proxy != null && proxy.removeObsolete(order, context.nanoClock().getAsLong())) {
             writeAll();
         }
     }

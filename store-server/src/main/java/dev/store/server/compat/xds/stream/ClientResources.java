@@ -196,8 +196,13 @@ final class ClientResources {
      *
      * @param ackStates the client's subscriptions
      * @param about selects the services to describe
+     * @param isObsolete selects the clusters that new requests will not use, which cause no warning
      */
-    void describe(XdsClient.Builder description, Collection<AckState> ackStates, Predicate<ResourceName> about) {
+    void describe(
+            XdsClient.Builder description,
+            Collection<AckState> ackStates,
+            Predicate<ResourceName> about,
+            Predicate<String> isObsolete) {
         if (proxy != null) {
             description.addAllWarnings(ClientWarnings.ofRelease(nodeInfo.envoy()));
             proxy.describe(description, currentNodeInfo(), about);
@@ -213,6 +218,7 @@ final class ClientResources {
             ackState.subscription().items().stream()
                     .map(SubscribedResource::name)
                     .filter(about)
+                    .filter(name -> ackState.kind() != ResourceKind.CLUSTER || !isObsolete.test(name.written()))
                     .forEach(name -> describeResource(description, ackState.kind(), name));
         }
         List<String> warnings = description.getWarningsList().stream()

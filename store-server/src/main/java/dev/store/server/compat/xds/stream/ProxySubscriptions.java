@@ -1,9 +1,12 @@
 package dev.store.server.compat.xds.stream;
 
+import dev.store.api.Limits;
 import dev.store.server.compat.xds.bootstrap.MetricsListener;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.compat.xds.sidecar.ProxyResources;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +18,29 @@ import org.jspecify.annotations.Nullable;
  * decides which ones it gets, and follows the namespaces that affect them. Only the serial task (pump) of the proxy's stream uses it.
  */
 final class ProxySubscriptions {
+    /**
+     * How long a cluster outlives its last route. Envoy chooses a request's route at once, but looks up the cluster only after the filters,
+     * and again for each retry. A request that waits for its body, an issuer's keys or a delay gets 503 if the cluster is gone by then.
+     */
+    static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
+
     private final AdsStream<?, ?> stream;
     private final ProxyResources proxy;
     private final Map<ResourceKind, AckState> ackStates;
     private final XdsClientRegistry registry;
     private final XdsClientRegistry.Subscriber subscriber;
 
-    /** The clusters that stay only until the proxy has the routes and listeners that no longer lead to them. */
+    /** The clusters that the newest routes and listeners do not lead to. */
     private final Set<String> obsolete = new HashSet<>();
+
+    /** When the proxy accepted routes and listeners without a cluster. The keys are a subset of {@link #obsolete}. */
+    private final Map<String, Long> unusedSinceNanos = new HashMap<>();
+
+    /**
+     * When an update of filters was last in flight. A new JWT filter fetches its keys, and Envoy 1.40 can crash if the filter is replaced
+     * during that fetch. Previous issuers therefore stay for the grace period after this time.
+     */
+    private long filtersChangedNanos;
 
     private Set<String> namespaces = Set.of();
 
@@ -86,10 +104,17 @@ final class ProxySubscriptions {
         AckState clusters = wildcard(ResourceKind.CLUSTER);
         if (clusters != null) {
             Set<String> wanted = proxy.clusters();
+            AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);
+            if (endpoints != null && obsolete.stream().anyMatch(wanted::contains)) {
+                // A subset that returns has stale resources. Its own notification may come after the routes to it.
+                clusters.subscription().allChanged();
+                endpoints.subscription().allChanged();
+            }
             obsolete.clear();
             obsolete.addAll(clusters.subscription().names());
             obsolete.removeAll(wanted);
             obsolete.remove(MetricsListener.READY_CLUSTER);
+            unusedSinceNanos.keySet().retainAll(obsolete);
             wanted.forEach(name -> stream.subscribe(clusters, name));
         }
         AckState listeners = wildcard(ResourceKind.LISTENER);
@@ -124,20 +149,51 @@ final class ProxySubscriptions {
     }
 
     /** Removes what only older routes needed, updates the proxy's readiness, and returns whether there is more to send. */
-    boolean removeObsolete(UpdateOrder order) {
+    boolean removeObsolete(UpdateOrder order, long nowNanos) {
+        AckState filters = ackStates.get(ResourceKind.FILTER);
+        if (filters != null && !filters.isSettled()) {
+            filtersChangedNanos = nowNanos;
+        }
         AckState clusters = ackStates.get(ResourceKind.CLUSTER);
         if (clusters == null || !order.hasNewestRoutes()) {
             return false;
         }
-        boolean changed = updateReadiness(clusters) || !obsolete.isEmpty();
-        obsolete.forEach(name -> remove(clusters, name));
-        obsolete.clear();
-        AckState filters = ackStates.get(ResourceKind.FILTER);
-        if (filters != null && proxy.dropPreviousFilters()) {
+        boolean changed = updateReadiness(clusters);
+        if (obsolete.isEmpty() && !proxy.hasPreviousFilters()) {
+            return changed;
+        }
+        registry.wakeAtNextTick(stream);
+        long graceNanos = gracePeriod(clusters).toNanos();
+        for (String name : List.copyOf(obsolete)) {
+            if (nowNanos - unusedSinceNanos.computeIfAbsent(name, key -> nowNanos) >= graceNanos) {
+                remove(clusters, name);
+                obsolete.remove(name);
+                unusedSinceNanos.remove(name);
+                changed = true;
+            }
+        }
+        if (filters != null && proxy.hasPreviousFilters() && nowNanos - filtersChangedNanos >= graceNanos) {
+            proxy.dropPreviousFilters();
             filters.subscription().allChanged();
             return true;
         }
         return changed;
+    }
+
+    /** Unused resources must not exhaust a limit, or prolong a rejection that their removal would end. */
+    private Duration gracePeriod(AckState clusters) {
+        boolean urgent = clusters.subscription().size() > Limits.XDS_RESOURCES / 2
+                || registry.isNearlyFull()
+                || ackStates.values().stream()
+                        .flatMap(AckState::rejections)
+                        .findAny()
+                        .isPresent();
+        return urgent ? Duration.ZERO : GRACE_PERIOD;
+    }
+
+    /** Whether this is the name of a cluster that new requests will not use. */
+    boolean isObsolete(String name) {
+        return obsolete.contains(name);
     }
 
     /**

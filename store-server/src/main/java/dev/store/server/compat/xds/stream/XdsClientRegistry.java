@@ -7,6 +7,7 @@ import dev.store.server.compat.xds.resource.ServiceOutline;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,9 @@ public final class XdsClientRegistry implements ServiceDirectory.ChangeListener,
     private final ServiceOutline outline;
     private final ChangeFanOut<ServiceKey, Subscriber> subscribers;
     private final Set<AdsStream<?, ?>> all = ConcurrentHashMap.newKeySet();
+
+    /** The streams that wait for time to pass. */
+    private final Set<AdsStream<?, ?>> awaitingTick = ConcurrentHashMap.newKeySet();
 
     /** The changed services whose traffic policy is among the changes. */
     private final Set<ServiceKey> changedPolicies = ConcurrentHashMap.newKeySet();
@@ -109,6 +113,18 @@ public final class XdsClientRegistry implements ServiceDirectory.ChangeListener,
         }
     }
 
+    void wakeAtNextTick(AdsStream<?, ?> stream) {
+        awaitingTick.add(stream);
+    }
+
+    /** Wakes the streams that wait for time to pass. A timer calls it. */
+    public void tick() {
+        for (AdsStream<?, ?> stream : List.copyOf(awaitingTick)) {
+            awaitingTick.remove(stream);
+            stream.wake();
+        }
+    }
+
     void add(AdsStream<?, ?> stream) {
         all.add(stream);
     }
@@ -148,6 +164,11 @@ public final class XdsClientRegistry implements ServiceDirectory.ChangeListener,
                             + " (expected: at most that many; spread the clients over more members, or"
                             + " raise -Xmx)");
         }
+    }
+
+    /** Whether the subscriptions of all clients use more than 90 % of their limit. */
+    boolean isNearlyFull() {
+        return resources.get() > maxSubscriptions * 0.9;
     }
 
     /** The number of subscriptions of all clients together. */

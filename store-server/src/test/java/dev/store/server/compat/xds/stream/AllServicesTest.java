@@ -207,7 +207,7 @@ class AllServicesTest extends OneNode {
     }
 
     @Test
-    void aSubsetKeepsItsClusterAndEndpointsUntilTheProxyHasRoutesWithoutIt() throws Exception {
+    void aRemovedSubsetKeepsItsEndpointsAndIsUpdatedBeforeRoutesUseItAgain() throws Exception {
         ownService();
         publishPolicy(name(), "{subsets: {old: {version: 1}}, routes: [{target: {subset: old}}]}");
         next(ResourceKind.CLUSTER);
@@ -219,21 +219,11 @@ class AllServicesTest extends OneNode {
         assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).isEmpty();
         assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name() + "#new");
         next(ResourceKind.ROUTES);
-        assertThat(next(ResourceKind.CLUSTER).getRemovedResourcesList()).containsExactly(name() + "#old");
-    }
 
-    @Test
-    void aReconnectingProxyLearnsWhichClustersWereRemoved() throws Exception {
-        envoy.disconnect();
-        envoy = ScriptedClient.delta(node().channel());
-        envoy.send(request(ResourceKind.CLUSTER)
-                .setNode(Node.newBuilder().setId("edge").setUserAgentName("envoy"))
-                .putInitialResourceVersions("front#gone", "1")
-                .build());
+        publishPolicy(name(), "{subsets: {old: {version: 2}}, routes: [{target: {subset: old}}]}");
 
-        acknowledge(envoy.next());
-
-        assertThat(envoy.next().getRemovedResourcesList()).containsExactly("front#gone");
+        assertThat(names(next(ResourceKind.ENDPOINTS))).containsExactly(name() + "#old");
+        next(ResourceKind.ROUTES);
     }
 
     @Test

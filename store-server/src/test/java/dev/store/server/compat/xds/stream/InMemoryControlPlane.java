@@ -127,8 +127,15 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
         registry.changed(NAMESPACE, Set.of(service));
     }
 
+    void remove(String service) {
+        revision++;
+        services.remove(service);
+        registry.changed(NAMESPACE, Set.of(service));
+    }
+
     void advanceClock(Duration time) {
         nanos += time.toNanos();
+        registry.tick();
     }
 
     /** Whether any subscriber of the service is still registered. */
