@@ -19,6 +19,7 @@ import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.report.JsonFile;
 import dev.store.jepsen.report.RunRecord;
 import dev.store.jepsen.report.RunStatistics;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -180,6 +181,9 @@ public final class Runner {
         } catch (HarnessException e) {
             reasons.add("the cluster misbehaved: " + e.getMessage());
             return RunResult.Status.VIOLATION;
+        } catch (StatusRuntimeException e) {
+            reasons.add("a request of the test harness failed: " + e.getMessage());
+            return RunResult.Status.INVALID_RUN;
         } finally {
             clusterRun.close();
             faults.addAll(clusterRun.faults());

@@ -39,6 +39,10 @@ public final class MemberHashes {
             report.append(Long.toHexString(status.getStorage().getStateHash())).append(" at index ");
             report.append(status.getLog().getAppliedIndex());
         }
+        // Members that have diverged may not have the same revision, so the next request could fail.
+        if (rolling.size() != 1) {
+            throw new HarnessException("members differ:" + report);
+        }
         long revision = still.get(0).getHeader().getRevision();
         Set<String> entries = new HashSet<>();
         for (Node node : live) {
@@ -48,7 +52,7 @@ public final class MemberHashes {
             report.append(" entries with hash ").append(Long.toHexString(hash.getHash()));
             report.append(" at revision ").append(hash.getHashRevision());
         }
-        if (rolling.size() != 1 || entries.size() != 1) {
+        if (entries.size() != 1) {
             throw new HarnessException("members differ:" + report);
         }
         return revision;
