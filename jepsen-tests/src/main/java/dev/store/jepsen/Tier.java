@@ -55,6 +55,7 @@ enum Tier {
             return List.of(
                     new Pair(WorkloadKind.REGISTER, FaultGroup.KILL),
                     new Pair(WorkloadKind.REGISTER, FaultGroup.PARTITION),
+                    new Pair(WorkloadKind.REGISTER, FaultGroup.STALE_LEADER),
                     new Pair(WorkloadKind.REGISTER, FaultGroup.POWER),
                     new Pair(WorkloadKind.APPEND, FaultGroup.PAUSE),
                     new Pair(WorkloadKind.APPEND, FaultGroup.PARTITION),

@@ -47,6 +47,8 @@ public enum Fault {
     CUT_OFF_LEADER(PartitionFaults::cutOffLeader, Capability.NAMESPACES),
     /** Like {@link #CUT_OFF_LEADER}, for a follower. */
     CUT_OFF_FOLLOWER(PartitionFaults::cutOffFollower, Capability.NAMESPACES),
+    /** Isolates a leader that steps down only seconds after the others have elected a new one. */
+    STALE_LEADER(StaleLeaderFault::isolate, Capability.NAMESPACES),
     /** Isolates and reconnects the leader in quick succession. */
     CUT_FLAPPING(PartitionFaults::flapping, Capability.NAMESPACES),
     /** Drops a percentage of all packets between nodes. */

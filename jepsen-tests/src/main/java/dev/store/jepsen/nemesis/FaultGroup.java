@@ -19,6 +19,8 @@ public enum FaultGroup {
     PARTITION(Fault.CUT_LEADER, Fault.CUT_ONE, Fault.CUT_HALVES, Fault.CUT_RING, Fault.CUT_ONE_WAY),
     /** One member reaches only its clients, for longer than their sessions last. */
     CUT_OFF(Fault.CUT_OFF_LEADER, Fault.CUT_OFF_FOLLOWER),
+    /** Two members consider themselves the leader. */
+    STALE_LEADER(Fault.STALE_LEADER),
     /** Partitions that come and go in quick succession, and packet loss. */
     FLAPPING(Fault.CUT_FLAPPING, Fault.LOSE_PACKETS),
     /** Slow, reset and blackholed connections. */

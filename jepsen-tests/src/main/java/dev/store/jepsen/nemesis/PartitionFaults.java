@@ -154,11 +154,11 @@ final class PartitionFaults {
                 });
     }
 
-    private interface Effect {
+    interface Effect {
         String await();
     }
 
-    private static String cut(FaultContext context, Runnable how, Effect effect) {
+    static String cut(FaultContext context, Runnable how, Effect effect) {
         long before = dropped(context);
         try {
             context.times().during(how);

@@ -12,7 +12,7 @@ enum SeededBug {
     /** A leader serves reads without confirming that it is still the leader (etcd 741, 20418). */
     STALE_READ(
             WorkloadKind.REGISTER,
-            FaultGroup.PARTITION,
+            FaultGroup.STALE_LEADER,
             raft("consensus/read/ReadIndex", "if (next.proven()) {", "if (!next.readers.isEmpty()) {")),
     /** A read shares a read index that was requested before the read arrived. */
     SHARED_STALE_READ(
