@@ -1,6 +1,7 @@
 """Runs the scripts of this directory in small git repositories."""
 
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -154,6 +155,20 @@ class ReleaseTest(Checkout):
         self.assertEqual(self.ran("FIRST='touch change' .ci/release", 1), ["first"])
         self.assertEqual(self.ran(".ci/release", 1), [])
         self.assertEqual(self.ran("rm change && .ci/release"), ["first", "second"])
+
+    def test_seeded_bugs_skips_the_caught_ones_until_all_are_caught(self):
+        script = self.root / ".ci/release"
+        stub = """stages=(seeded-bugs); jepsen() { echo "$4 ran"; echo -e "$OUT"; [[ $OUT != *MISSED* ]]; }"""
+        script.write_text(script.read_text().replace("stages=(first second)", stub))
+        self.commit()
+
+        def selected(output, exit_code):
+            (pattern,) = self.ran(f"OUT='{output}' .ci/release seeded-bugs", exit_code)
+            return [name for name in ("a", "a-b") if re.fullmatch(pattern, name)]
+
+        self.assertEqual(selected(r"caught a\nMISSED a-b\n1 of 2 seeded bugs caught", 1), ["a", "a-b"])
+        self.assertEqual(selected(r"caught a-b\n1 of 1 seeded bugs caught", 0), ["a-b"])
+        self.assertEqual(selected("", 0), ["a", "a-b"])
 
     def test_a_typo_lists_the_stages(self):
         self.assertIn("first second", self.shell(".ci/release frist", 2))
