@@ -47,19 +47,31 @@ class UnfitLeaderTest {
     @Test
     void memberThatWasCutOffServesAsSoonAsItHearsTheLeader(@TempDir Path directory) {
         try (Cluster cluster = Cluster.start(directory, 3)) {
-            String member = cluster.follower();
-            RatisReplica replica = cluster.replica(member);
-            cluster.putWithRetries(member, "key", "value");
-            cluster.partition().mute(member);
-            await("the refusal of reads", Duration.ofMinutes(1), () -> replica.fresh(
-                            ReadOptions.getDefaultInstance(), Duration.ofMillis(50))
-                    .handle((revision, failure) -> String.valueOf(failure).contains("cut off"))
-                    .join());
+            cluster.putWithRetries(cluster.follower(), "key", "value");
+            String member = cutOffFollower(cluster);
 
             cluster.partition().heal();
-            await("a heartbeat", () -> replica.info().leader() != null);
+            await("a heartbeat", () -> cluster.replica(member).info().leader() != null);
 
             assertThat(cluster.read(member, "key")).isEqualTo("value");
         }
+    }
+
+    /** Returns a muted follower that refuses reads. A muted member can still win an election; another then replaces it. */
+    private static String cutOffFollower(Cluster cluster) {
+        String[] member = {cluster.follower()};
+        cluster.partition().mute(member[0]);
+        await("the refusal of reads", Duration.ofMinutes(1), () -> {
+            if (member[0].equals(cluster.leader())) {
+                cluster.partition().heal();
+                member[0] = cluster.follower();
+                cluster.partition().mute(member[0]);
+            }
+            return cluster.replica(member[0])
+                    .fresh(ReadOptions.getDefaultInstance(), Duration.ofMillis(50))
+                    .handle((revision, failure) -> String.valueOf(failure).contains("cut off"))
+                    .join();
+        });
+        return member[0];
     }
 }
