@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The statistics of a run: throughput and latency per second, and its faults.
@@ -19,6 +20,8 @@ import java.util.concurrent.TimeUnit;
  * @param seconds the statistics of each second
  * @param strikes the injected faults
  * @param failovers the failover times after faults that hit the leader
+ * @param longestOutage the longest gap between two successful probes, rounded to seconds. The workload's operations would overstate it,
+ *     because its clients stop some time before its final reads.
  */
 public record RunStatistics(
         long ok,
@@ -26,7 +29,8 @@ public record RunStatistics(
         long unknown,
         List<Second> seconds,
         List<InjectedFault> strikes,
-        List<Failover> failovers) {
+        List<Failover> failovers,
+        int longestOutage) {
     /** The operations in a history that record facts about the run, and are not client requests. */
     private static final Set<String> METADATA_OPERATIONS = Set.of(
             "run",
@@ -90,7 +94,7 @@ public record RunStatistics(
             counts.add(new EnumMap<>(OpType.class));
         }
         List<InjectedFault> strikes = new ArrayList<>();
-        double[] responses = successTimes(calls);
+        double[] responses = successTimes(calls, RunStatistics::isTraffic);
         EnumMap<OpType, Integer> totals = new EnumMap<>(OpType.class);
         for (Operation call : calls) {
             double until = call.end() == null ? end : call.end().time() / NANOS;
@@ -128,12 +132,18 @@ public record RunStatistics(
                 totals.getOrDefault(OpType.INFO, 0),
                 seconds,
                 strikes,
-                Failover.of(calls));
+                Failover.of(calls),
+                longestProbeGap(calls, end));
     }
 
-    private static double[] successTimes(List<Operation> calls) {
+    private static int longestProbeGap(List<Operation> calls, double end) {
+        double[] probes = successTimes(calls, call -> call.f().equals(LivenessChecker.PROBE));
+        return (int) Math.round(longestGap(probes, 0, end));
+    }
+
+    private static double[] successTimes(List<Operation> calls, Predicate<Operation> counts) {
         return calls.stream()
-                .filter(call -> isTraffic(call) && call.outcome() == OpType.OK && call.end() != null)
+                .filter(call -> counts.test(call) && call.outcome() == OpType.OK && call.end() != null)
                 .mapToDouble(call -> call.end() == null ? 0 : call.end().time() / NANOS)
                 .sorted()
                 .toArray();
@@ -157,18 +167,5 @@ public record RunStatistics(
     /** The number of faults that took effect. */
     public long effectiveFaults() {
         return strikes.stream().filter(InjectedFault::bit).count();
-    }
-
-    /** The longest outage in seconds: the longest gap between two successful operations. */
-    public int longestOutage() {
-        int longest = 0;
-        int last = -1;
-        for (int i = 0; i < seconds.size(); i++) {
-            if (seconds.get(i).ok() > 0) {
-                longest = last < 0 ? 0 : Math.max(longest, i - last - 1);
-                last = i;
-            }
-        }
-        return longest;
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param unknown the number of operations with an unknown outcome
  * @param bites the number of faults that took effect
  * @param faults the same number for each fault
- * @param longestSilenceSeconds the longest outage (time without a successful operation)
+ * @param longestSilenceSeconds the longest outage (time without a successful probe)
  * @param rows the totals for each workload and fault group
  * @param builds the number of runs of each product build
  * @param failovers the failover times for each fault

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests how failover times are computed from a history. */
+/** Tests how failover times and outages are computed from a history. */
 class FailoverTest {
     private static final long MS = 1_000_000;
 
@@ -84,6 +84,22 @@ class FailoverTest {
 
         assertThat(FailoverTimes.of(List.of(record())))
                 .containsExactly(new FailoverTimes("kill-leader", 200, 0, 1.0, 1.98, 2.0));
+    }
+
+    @Test
+    void anOutageSpansFailedProbesButNotTheWaitForTheFinalReads() {
+        line(1, 0, OpType.INVOKE, "probe", null, Map.of());
+        line(1, 100, OpType.OK, "probe", null, Map.of());
+        line(1, 400, OpType.INVOKE, "probe", null, Map.of());
+        line(1, 1_500, OpType.FAIL, "probe", null, Map.of());
+        line(1, 1_800, OpType.INVOKE, "probe", null, Map.of());
+        line(1, 2_900, OpType.OK, "probe", null, Map.of());
+        line(2, 3_000, OpType.INVOKE, "add", 1L, Map.of());
+        line(2, 3_010, OpType.OK, "add", 1L, Map.of());
+        line(2, 23_000, OpType.INVOKE, "read", null, Map.of());
+        line(2, 23_010, OpType.OK, "read", null, Map.of());
+
+        assertThat(RunStatistics.of(new History(ops)).longestOutage()).isEqualTo(3);
     }
 
     private RunRecord record() {

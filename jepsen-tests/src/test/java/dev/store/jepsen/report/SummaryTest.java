@@ -61,7 +61,7 @@ public class SummaryTest {
     @Test
     void bothFilesHaveTheFailovers(@TempDir Path directory) throws Exception {
         RunStatistics statistics =
-                new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)));
+                new RunStatistics(7, 0, 0, List.of(), List.of(), List.of(new Failover("kill-leader", 1.5)), 0);
 
         SummaryFiles.write(
                 Summary.of(List.of(record("set", "kill-leader", RunRecord.VALID, statistics, List.of())), 0),
@@ -77,7 +77,7 @@ public class SummaryTest {
     public static RunStatistics statistics(long ok, int effectiveFaults, String fault) {
         RunStatistics.InjectedFault strike = new RunStatistics.InjectedFault(fault, 1, 2, 0.5, true);
         return new RunStatistics(
-                ok, 1, 0, List.of(), java.util.Collections.nCopies(effectiveFaults, strike), List.of());
+                ok, 1, 0, List.of(), java.util.Collections.nCopies(effectiveFaults, strike), List.of(), 0);
     }
 
     /** Returns the record of a run. */

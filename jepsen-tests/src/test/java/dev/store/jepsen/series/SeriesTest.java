@@ -240,7 +240,8 @@ class SeriesTest {
                 counted.unknown(),
                 List.of(new RunStatistics.Second(100, 1, 0, 1.5, 9.25)),
                 counted.strikes(),
-                List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)));
+                List.of(new Failover("kill-leader", 1.25), new Failover("kill-leader", null)),
+                2);
         return new RunRecord(
                 spec.workload().cliName(),
                 spec.faults().cliName(),
