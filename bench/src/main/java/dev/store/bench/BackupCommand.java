@@ -3,17 +3,10 @@ package dev.store.bench;
 import dev.store.api.files.MasterKeyFile;
 import dev.store.api.v1.HashRequest;
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.compare.BlockOrder;
-import dev.store.bench.compare.MedianRange;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.DataGenerator;
-import dev.store.bench.load.LoadDriver;
-import dev.store.bench.load.LoadPlan;
 import dev.store.bench.load.LoadSettings;
 import dev.store.bench.load.Preload;
-import dev.store.bench.load.Servers;
-import dev.store.bench.load.Workload;
-import dev.store.bench.load.Workloads;
 import dev.store.bench.stats.ProcessStats;
 import dev.store.harness.Await;
 import dev.store.harness.Distribution;
@@ -25,9 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -43,14 +34,13 @@ import picocli.CommandLine.Option;
                 "Runs puts alternately on clusters with and without continuous backup. Then backs up and restores a large state.")
 final class BackupCommand implements Callable<Integer> {
 
-    /** Each block has one interval of warm-up and two of measurement, so it pays for the uploads of as many writes as it counts. */
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
-
-    private static final int CLIENTS = 64;
     private static final int LARGE_VALUE_BYTES = 5_000;
 
-    @Option(names = "--blocks", description = "Number of repetitions of the puts; 0 skips them.")
-    private int blocks = 8;
+    @Option(names = "--rounds", description = "Number of pairs of new clusters for the puts; 0 skips them.")
+    private int rounds = 4;
+
+    @Option(names = "--blocks", description = "Number of repetitions of the puts in each round; 0 skips them.")
+    private int blocks = 6;
 
     @Option(names = "--warmup", description = "Seconds of warm-up on each cluster.")
     private int warmUp = 60;
@@ -71,11 +61,11 @@ final class BackupCommand implements Callable<Integer> {
             Map<String, String> settings =
                     new HashMap<>(server == null ? Map.of("backup.target", scratch.toString()) : server.settings());
             settings.put("backup.key-file", scratch.resolve("key").toString());
-            settings.put("backup.interval", INTERVAL.toSeconds() + "s");
+            settings.put("backup.interval", BackupCost.INTERVAL.toSeconds() + "s");
             if (megabytes > 0) {
                 measureLargeState(home, settings);
             }
-            if (blocks > 0) {
+            if (rounds > 0 && blocks > 0) {
                 measurePuts(home, settings);
             }
         } finally {
@@ -85,44 +75,17 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private void measurePuts(Path home, Map<String, String> settings) {
-        try (LocalCluster without = LocalCluster.start(home, 3, "");
-                LocalCluster with = LocalCluster.start(home, 3, "")) {
-            without.restartWith(Map.of());
-            with.restartWith(settings);
-            Duration length = Duration.ofSeconds(warmUp);
-            double coldWithout = puts(without, Duration.ZERO, length);
-            double coldWith = puts(with, Duration.ZERO, length);
-            Map<LocalCluster, List<Double>> rates = Map.of(without, new ArrayList<>(), with, new ArrayList<>());
-            for (int block = 1; block <= blocks; block++) {
-                for (var side : BlockOrder.of(List.copyOf(rates.entrySet()), block)) {
-                    side.getValue().add(puts(side.getKey(), INTERVAL, INTERVAL.multipliedBy(2)));
-                }
+        BackupCost cost = new BackupCost(blocks, Duration.ofSeconds(warmUp));
+        for (int round = 1; round <= rounds; round++) {
+            try (LocalCluster without = LocalCluster.start(home, 3, "");
+                    LocalCluster with = LocalCluster.start(home, 3, "")) {
+                without.restartWith(Map.of());
+                with.restartWith(settings);
+                cost.measure(round, without, with);
+                awaitBackup(with);
             }
-            awaitBackup(with);
-            System.out.printf(Locale.ROOT, "puts/s, cold: %.0f without backup, %.0f with%n", coldWithout, coldWith);
-            rates.forEach((cluster, all) -> {
-                MedianRange rate = MedianRange.of(all);
-                System.out.printf(
-                        Locale.ROOT,
-                        "puts/s, warm, %s backup: median %.0f (%.0f to %.0f)%n",
-                        cluster.equals(with) ? "with" : "without",
-                        rate.median(),
-                        rate.min(),
-                        rate.max());
-            });
         }
-    }
-
-    private static double puts(LocalCluster cluster, Duration warmUp, Duration length) {
-        LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), System.err);
-        try (Connections connections =
-                        new Connections(List.of(cluster.endpoints().get(cluster.leader())), 8, 2);
-                Workload load =
-                        Workloads.named("put", connections, LoadSettings.standard(10_000, 256, 0), CLIENTS, driver)) {
-            return driver.run(load, new LoadPlan(CLIENTS, 0, warmUp, length, Duration.ZERO))
-                    .get(0)
-                    .perSecond();
-        }
+        System.out.println(cost.total());
     }
 
     private void measureLargeState(Path home, Map<String, String> settings) {
@@ -163,12 +126,11 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private static void awaitBackup(LocalCluster cluster) {
-        try (NodeClient client = new NodeClient(cluster.endpoints().get(cluster.leader()))) {
-            String end = "\"to_revision\":" + client.awaitStatus().getHeader().getRevision() + ",";
-            Await.until(Duration.ofMinutes(30), INTERVAL, "a backup with " + end, () -> backup(cluster, "list -o json")
-                    .output()
-                    .contains(end));
-        }
+        String end = "\"to_revision\":" + BackupCost.revision(cluster) + ",";
+        Await.until(Duration.ofMinutes(30), BackupCost.INTERVAL, "a backup with " + end, () -> backup(
+                        cluster, "list -o json")
+                .output()
+                .contains(end));
     }
 
     /** The command gets the default heap of a node, whatever the size of the machine. */
