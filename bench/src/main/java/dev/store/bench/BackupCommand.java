@@ -25,25 +25,33 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench backup}: measures the cost of an encrypted continuous backup, and the backup and restore of a large state. */
+/** {@code bench backup}: measures the cost of a continuous backup, and the backup and restore of a large state. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Runs puts alternately on clusters with and without continuous backup. Then backs up and restores a large state.")
+                "Runs puts side by side on clusters with and without continuous backup. Then backs up and restores a large state.")
 final class BackupCommand implements Callable<Integer> {
 
     private static final int LARGE_VALUE_BYTES = 5_000;
 
     @Option(names = "--rounds", description = "Number of pairs of new clusters for the puts; 0 skips them.")
-    private int rounds = 4;
+    private int rounds = 8;
 
-    @Option(names = "--blocks", description = "Number of repetitions of the puts in each round; 0 skips them.")
-    private int blocks = 6;
+    @Option(
+            names = "--seconds",
+            description = "Length of the measurement in each round. Use a multiple of the interval.")
+    private int seconds = 120;
 
-    @Option(names = "--warmup", description = "Seconds of warm-up on each cluster.")
-    private int warmUp = 60;
+    @Option(names = "--warmup", description = "Seconds of warm-up in each round, reported as the cold result.")
+    private int warmUp = 120;
+
+    @Option(names = "--interval", description = "The setting backup.interval, in seconds.")
+    private int interval = 30;
+
+    @Option(names = "--encrypt", description = "Encrypt the backup.")
+    private boolean encrypt;
 
     @Option(names = "--megabytes", description = "Total size of the values in the large state; 0 skips it.")
     private int megabytes = 5_000;
@@ -53,19 +61,24 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (warmUp < 1) {
+            throw new IllegalArgumentException("warm-up: " + warmUp + " s (expected: at least 1)");
+        }
         Path home = Checkout.find();
         LocalCluster.prepare(home);
         Path scratch = Files.createTempDirectory("store-backup-");
         try (S3Server server = s3 ? new S3Server(scratch.resolve("s3")) : null) {
-            MasterKeyFile.add(scratch.resolve("key"));
             Map<String, String> settings =
                     new HashMap<>(server == null ? Map.of("backup.target", scratch.toString()) : server.settings());
-            settings.put("backup.key-file", scratch.resolve("key").toString());
-            settings.put("backup.interval", BackupCost.INTERVAL.toSeconds() + "s");
+            if (encrypt) {
+                MasterKeyFile.add(scratch.resolve("key"));
+                settings.put("backup.key-file", scratch.resolve("key").toString());
+            }
+            settings.put("backup.interval", interval + "s");
             if (megabytes > 0) {
                 measureLargeState(home, settings);
             }
-            if (rounds > 0 && blocks > 0) {
+            if (rounds > 0) {
                 measurePuts(home, settings);
             }
         } finally {
@@ -75,13 +88,15 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private void measurePuts(Path home, Map<String, String> settings) {
-        BackupCost cost = new BackupCost(blocks, Duration.ofSeconds(warmUp));
+        BackupCost cost = new BackupCost(Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds));
         for (int round = 1; round <= rounds; round++) {
-            try (LocalCluster without = LocalCluster.start(home, 3, "");
-                    LocalCluster with = LocalCluster.start(home, 3, "")) {
-                without.restartWith(Map.of());
-                with.restartWith(settings);
-                cost.measure(round, without, with);
+            try (LocalCluster first = LocalCluster.start(home, 3, "");
+                    LocalCluster second = LocalCluster.start(home, 3, "")) {
+                boolean backUpFirst = round % 2 == 0;
+                first.restartWith(backUpFirst ? settings : Map.of());
+                second.restartWith(backUpFirst ? Map.of() : settings);
+                LocalCluster with = backUpFirst ? first : second;
+                cost.measure(round, backUpFirst ? second : first, with);
                 awaitBackup(with);
             }
         }
@@ -125,9 +140,15 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
+    private static long revision(LocalCluster cluster) {
+        try (NodeClient client = new NodeClient(cluster.endpoints().get(cluster.leader()))) {
+            return client.awaitStatus().getHeader().getRevision();
+        }
+    }
+
     private static void awaitBackup(LocalCluster cluster) {
-        String end = "\"to_revision\":" + BackupCost.revision(cluster) + ",";
-        Await.until(Duration.ofMinutes(30), BackupCost.INTERVAL, "a backup with " + end, () -> backup(
+        String end = "\"to_revision\":" + revision(cluster) + ",";
+        Await.until(Duration.ofMinutes(30), Duration.ofSeconds(5), "a backup with " + end, () -> backup(
                         cluster, "list -o json")
                 .output()
                 .contains(end));

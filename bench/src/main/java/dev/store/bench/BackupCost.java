@@ -2,7 +2,6 @@ package dev.store.bench;
 
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.compare.BlockOrder;
-import dev.store.bench.compare.MedianRange;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadPlan;
@@ -13,117 +12,109 @@ import dev.store.bench.load.Workloads;
 import dev.store.bench.stats.MarkdownTable;
 import dev.store.bench.stats.Measurement;
 import dev.store.bench.stats.ProcessStats;
-import dev.store.bench.stats.ThreadProfile;
 import dev.store.harness.Await;
-import dev.store.harness.NodeClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
+import org.openjdk.jmh.util.ListStatistics;
 
 /**
- * Compares the puts of clusters without and with a continuous backup. It reports means, because the median would hide work that falls into
- * only a few blocks.
+ * Compares the puts of clusters without and with a continuous backup. The speed of a shared machine drifts by more than a backup costs, so
+ * both clusters run at the same time. Each has one CPU, and so pays for its own background work. They swap CPUs every few seconds.
  */
 final class BackupCost {
-    /** The backup's interval. Each block has one of warm-up and two of measurement, so it pays for the uploads of as many writes as it counts. */
-    static final Duration INTERVAL = Duration.ofSeconds(5);
-
     private static final int CLIENTS = 64;
-    private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
-    private static final long IDLE_CPU_MICROS = 150_000;
+    private static final Duration SWAP_PERIOD = Duration.ofSeconds(3);
+    private static final long IDLE_CPU_MICROS_PER_SECOND = 150_000;
 
-    private final List<Measurement> without = new ArrayList<>();
-    private final List<Measurement> with = new ArrayList<>();
-    private final int blocks;
-    private final Duration warmUp;
+    private final CpuPair cpus =
+            new CpuPair(CpuPair.affinity(ProcessHandle.current().pid()));
+    private final List<Pair> cold = new ArrayList<>();
+    private final List<Pair> warm = new ArrayList<>();
+    private final LoadPlan plan;
 
-    BackupCost(int blocks, Duration warmUp) {
-        this.blocks = blocks;
-        this.warmUp = warmUp;
+    BackupCost(Duration warmUp, Duration measured) {
+        plan = new LoadPlan(CLIENTS, 0, warmUp, measured, warmUp);
     }
 
-    private record Side(String name, LocalCluster cluster, List<Measurement> results) {}
+    private record Pair(Measurement without, Measurement with) {}
 
     /** Measures a pair of new clusters, and prints the results of this round. Rounds are numbered from 1. */
     void measure(int round, LocalCluster withoutBackup, LocalCluster withBackup) {
-        List<Side> sides = BlockOrder.of(
-                List.of(new Side("without", withoutBackup, without), new Side("with", withBackup, with)), round);
-        for (Side side : sides) {
-            awaitIdle(sides);
-            double rate = puts(side.cluster, Duration.ZERO, warmUp).perSecond();
-            System.out.printf(Locale.ROOT, "round %d, cold, %s backup: %.0f puts/s%n", round, side.name, rate);
+        List<List<Long>> pids = BlockOrder.of(List.of(withoutBackup.pids(), withBackup.pids()), round);
+        pids.forEach(BackupCost::awaitIdle);
+        CompletableFuture<List<Measurement>> without = startPuts(withoutBackup);
+        CompletableFuture<List<Measurement>> with = startPuts(withBackup);
+        while (!without.isDone() || !with.isDone()) {
+            cpus.swap(pids.get(0), pids.get(1));
+            LockSupport.parkNanos(SWAP_PERIOD.toNanos());
         }
-        int first = with.size();
-        List<Runnable> profiles = sides.stream().map(BackupCost::startProfile).toList();
-        for (int block = 1; block <= blocks; block++) {
-            for (Side side : BlockOrder.of(sides, block)) {
-                awaitIdle(sides);
-                side.results.add(puts(side.cluster, INTERVAL, INTERVAL.multipliedBy(2)));
-            }
-        }
-        profiles.forEach(Runnable::run);
-        System.out.println(table("round " + round, first));
+        cold.add(new Pair(without.join().get(0), with.join().get(0)));
+        Pair result = new Pair(without.join().get(1), with.join().get(1));
+        warm.add(result);
+        System.out.println(table("round " + round + ", warm", List.of(result)));
+        System.out.printf(
+                "errors without backup: %s, with backup: %s%n", result.without.errors(), result.with.errors());
     }
 
-    /** Compaction and compilation outlast a block, and would slow the other cluster's. */
-    private static void awaitIdle(List<Side> sides) {
-        List<Long> pids =
-                sides.stream().flatMap(side -> side.cluster.pids().stream()).toList();
+    /** A node is still busy for a while after it reports that it is ready. */
+    private static void awaitIdle(List<Long> pids) {
         AtomicLong previous = new AtomicLong();
-        Await.until(Duration.ofMinutes(2), IDLE_PERIOD, "idle clusters", () -> {
+        Await.until(Duration.ofMinutes(2), Duration.ofSeconds(1), "an idle cluster", () -> {
             long micros = ProcessStats.of(pids).cpuMicros();
-            return micros - previous.getAndSet(micros) < IDLE_CPU_MICROS;
+            return micros - previous.getAndSet(micros) < IDLE_CPU_MICROS_PER_SECOND;
         });
-    }
-
-    /** Returns an action that prints what the threads of a cluster have used for each put since this call. */
-    private static Runnable startProfile(Side side) {
-        long revision = revision(side.cluster);
-        ThreadProfile start = ThreadProfile.of(side.cluster.pids());
-        return () -> System.out.printf(
-                "per put, %s backup:%n%s%n",
-                side.name, ThreadProfile.of(side.cluster.pids()).since(start).table(revision(side.cluster) - revision));
-    }
-
-    static long revision(LocalCluster cluster) {
-        try (NodeClient client = new NodeClient(cluster.endpoints().get(cluster.leader()))) {
-            return client.awaitStatus().getHeader().getRevision();
-        }
     }
 
     /** Returns the results of all rounds. */
     String total() {
-        return table("all rounds", 0);
+        return table("all rounds, cold", cold) + "\n" + table("all rounds, warm", warm);
     }
 
-    private String table(String title, int first) {
+    private static String table(String title, List<Pair> pairs) {
         return MarkdownTable.of(List.of(
-                List.of(title + ", warm", "without backup", "with backup", "factor"),
-                row("puts/s", first, Measurement::perSecond),
-                row("CPU of all nodes per put, µs", first, Measurement::serverMicrosPerOp)));
+                List.of(title, "without backup", "with backup", "difference"),
+                row("puts/s", pairs, Measurement::perSecond),
+                row("CPU of all nodes per put, µs", pairs, Measurement::serverMicrosPerOp)));
     }
 
-    private List<String> row(String name, int first, ToDoubleFunction<Measurement> metric) {
-        double base = without.stream().skip(first).mapToDouble(metric).average().orElseThrow();
-        double changed = with.stream().skip(first).mapToDouble(metric).average().orElseThrow();
-        return List.of(
-                name,
-                MedianRange.shorten(base),
-                MedianRange.shorten(changed),
-                String.format(Locale.ROOT, "%.3f", changed / base));
+    private static List<String> row(String name, List<Pair> pairs, ToDoubleFunction<Measurement> metric) {
+        double[] base = pairs.stream().map(Pair::without).mapToDouble(metric).toArray();
+        double[] changed = pairs.stream().map(Pair::with).mapToDouble(metric).toArray();
+        return List.of(name, mean(base), mean(changed), difference(base, changed));
     }
 
-    private static Measurement puts(LocalCluster cluster, Duration warmUp, Duration length) {
+    private static String mean(double[] values) {
+        return String.format(Locale.ROOT, "%.0f", new ListStatistics(values).getMean());
+    }
+
+    /** Returns the mean relative difference of paired values. With three pairs or more, it adds the 95 % confidence interval. */
+    static String difference(double[] base, double[] changed) {
+        ListStatistics percent = new ListStatistics();
+        for (int i = 0; i < base.length; i++) {
+            percent.addValue(100 * (changed[i] / base[i] - 1));
+        }
+        return base.length < 3
+                ? String.format(Locale.ROOT, "%+.1f %%", percent.getMean())
+                : String.format(Locale.ROOT, "%+.1f ± %.1f %%", percent.getMean(), percent.getMeanErrorAt(0.95));
+    }
+
+    private CompletableFuture<List<Measurement>> startPuts(LocalCluster cluster) {
+        return CompletableFuture.supplyAsync(() -> puts(cluster), task -> new Thread(task, "bench-puts").start());
+    }
+
+    private List<Measurement> puts(LocalCluster cluster) {
         LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), System.err);
         try (Connections connections =
                         new Connections(List.of(cluster.endpoints().get(cluster.leader())), 8, 2);
                 Workload load =
                         Workloads.named("put", connections, LoadSettings.standard(10_000, 256, 0), CLIENTS, driver)) {
-            return driver.run(load, new LoadPlan(CLIENTS, 0, warmUp, length, Duration.ZERO))
-                    .get(0);
+            return driver.run(load, plan);
         }
     }
 }
