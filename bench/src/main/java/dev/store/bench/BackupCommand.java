@@ -96,8 +96,10 @@ final class BackupCommand implements Callable<Integer> {
                 first.restartWith(backUpFirst ? settings : Map.of());
                 second.restartWith(backUpFirst ? Map.of() : settings);
                 LocalCluster with = backUpFirst ? first : second;
-                cost.measure(round, backUpFirst ? second : first, with);
-                awaitBackup(with);
+                cost.measure(backUpFirst ? second : first, with);
+                // A backup that falls behind would seem cheap.
+                awaitBackup(with, Duration.ofSeconds(interval + 20L));
+                System.out.println(backup(with, "list").output());
             }
         }
         System.out.println(cost.total());
@@ -112,7 +114,7 @@ final class BackupCommand implements Callable<Integer> {
             long hash = hash(cluster);
             cluster.restartWith(settings);
             long start = System.nanoTime();
-            awaitBackup(cluster);
+            awaitBackup(cluster, Duration.ofMinutes(30));
             System.out.printf(
                     Locale.ROOT,
                     "backup of %d keys: %.0f s, peak memory of the node %d MiB%n%s",
@@ -146,10 +148,9 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private static void awaitBackup(LocalCluster cluster) {
+    private static void awaitBackup(LocalCluster cluster, Duration timeout) {
         String end = "\"to_revision\":" + revision(cluster) + ",";
-        Await.until(Duration.ofMinutes(30), Duration.ofSeconds(5), "a backup with " + end, () -> backup(
-                        cluster, "list -o json")
+        Await.until(timeout, Duration.ofSeconds(5), "a backup with " + end, () -> backup(cluster, "list -o json")
                 .output()
                 .contains(end));
     }

@@ -1,7 +1,6 @@
 package dev.store.bench;
 
 import dev.store.bench.cluster.LocalCluster;
-import dev.store.bench.compare.BlockOrder;
 import dev.store.bench.load.Connections;
 import dev.store.bench.load.LoadDriver;
 import dev.store.bench.load.LoadPlan;
@@ -34,32 +33,31 @@ final class BackupCost {
 
     private final CpuPair cpus =
             new CpuPair(CpuPair.affinity(ProcessHandle.current().pid()));
-    private final List<Pair> cold = new ArrayList<>();
-    private final List<Pair> warm = new ArrayList<>();
+    private final List<Pair> rounds = new ArrayList<>();
     private final LoadPlan plan;
 
     BackupCost(Duration warmUp, Duration measured) {
         plan = new LoadPlan(CLIENTS, 0, warmUp, measured, warmUp);
     }
 
-    private record Pair(Measurement without, Measurement with) {}
+    /** The results of one cluster. The leader's CPU time is for one put of the warm interval. */
+    private record Result(Measurement cold, Measurement warm, double leaderMicros) {}
 
-    /** Measures a pair of new clusters, and prints the results of this round. Rounds are numbered from 1. */
-    void measure(int round, LocalCluster withoutBackup, LocalCluster withBackup) {
-        List<List<Long>> pids = BlockOrder.of(List.of(withoutBackup.pids(), withBackup.pids()), round);
+    private record Pair(Result without, Result with) {}
+
+    /** Measures a pair of new clusters, and prints the results of this round. */
+    void measure(LocalCluster withoutBackup, LocalCluster withBackup) {
+        List<List<Long>> pids = List.of(withoutBackup.pids(), withBackup.pids());
         pids.forEach(BackupCost::awaitIdle);
-        CompletableFuture<List<Measurement>> without = startPuts(withoutBackup);
-        CompletableFuture<List<Measurement>> with = startPuts(withBackup);
+        CompletableFuture<Result> without = startPuts(withoutBackup);
+        CompletableFuture<Result> with = startPuts(withBackup);
         while (!without.isDone() || !with.isDone()) {
             cpus.swap(pids.get(0), pids.get(1));
             LockSupport.parkNanos(SWAP_PERIOD.toNanos());
         }
-        cold.add(new Pair(without.join().get(0), with.join().get(0)));
-        Pair result = new Pair(without.join().get(1), with.join().get(1));
-        warm.add(result);
-        System.out.println(table("round " + round + ", warm", List.of(result)));
-        System.out.printf(
-                "errors without backup: %s, with backup: %s%n", result.without.errors(), result.with.errors());
+        Pair pair = new Pair(without.join(), with.join());
+        rounds.add(pair);
+        System.out.println(table("round " + rounds.size(), List.of(pair)));
     }
 
     /** A node is still busy for a while after it reports that it is ready. */
@@ -73,17 +71,19 @@ final class BackupCost {
 
     /** Returns the results of all rounds. */
     String total() {
-        return table("all rounds, cold", cold) + "\n" + table("all rounds, warm", warm);
+        return table("all rounds", rounds);
     }
 
     private static String table(String title, List<Pair> pairs) {
         return MarkdownTable.of(List.of(
                 List.of(title, "without backup", "with backup", "difference"),
-                row("puts/s", pairs, Measurement::perSecond),
-                row("CPU of all nodes per put, µs", pairs, Measurement::serverMicrosPerOp)));
+                row("puts/s, cold", pairs, result -> result.cold.perSecond()),
+                row("puts/s", pairs, result -> result.warm.perSecond()),
+                row("CPU of the leader per put, µs", pairs, Result::leaderMicros),
+                row("CPU of all nodes per put, µs", pairs, result -> result.warm.serverMicrosPerOp())));
     }
 
-    private static List<String> row(String name, List<Pair> pairs, ToDoubleFunction<Measurement> metric) {
+    private static List<String> row(String name, List<Pair> pairs, ToDoubleFunction<Result> metric) {
         double[] base = pairs.stream().map(Pair::without).mapToDouble(metric).toArray();
         double[] changed = pairs.stream().map(Pair::with).mapToDouble(metric).toArray();
         return List.of(name, mean(base), mean(changed), difference(base, changed));
@@ -104,17 +104,27 @@ final class BackupCost {
                 : String.format(Locale.ROOT, "%+.1f ± %.1f %%", percent.getMean(), percent.getMeanErrorAt(0.95));
     }
 
-    private CompletableFuture<List<Measurement>> startPuts(LocalCluster cluster) {
+    private CompletableFuture<Result> startPuts(LocalCluster cluster) {
         return CompletableFuture.supplyAsync(() -> puts(cluster), task -> new Thread(task, "bench-puts").start());
     }
 
-    private List<Measurement> puts(LocalCluster cluster) {
+    private Result puts(LocalCluster cluster) {
+        int leader = cluster.leader();
+        List<Long> leaderPid = List.of(cluster.pids().get(leader));
+        AtomicLong before = new AtomicLong();
         LoadDriver driver = new LoadDriver(new Servers(cluster.pids(), cluster.directory()), System.err);
         try (Connections connections =
-                        new Connections(List.of(cluster.endpoints().get(cluster.leader())), 8, 2);
+                        new Connections(List.of(cluster.endpoints().get(leader)), 8, 2);
                 Workload load =
                         Workloads.named("put", connections, LoadSettings.standard(10_000, 256, 0), CLIENTS, driver)) {
-            return driver.run(load, plan);
+            List<Measurement> phases = driver.run(
+                    load, plan, () -> before.set(ProcessStats.of(leaderPid).cpuMicros()));
+            long micros = ProcessStats.of(leaderPid).cpuMicros() - before.get();
+            Measurement warm = phases.get(1);
+            if (!warm.errors().isEmpty() || cluster.leader() != leader) {
+                throw new IllegalStateException("the leader changed or puts failed: " + warm.errors());
+            }
+            return new Result(phases.get(0), warm, micros / (warm.perSecond() * warm.seconds()));
         }
     }
 }
