@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Runs puts side by side on clusters with and without continuous backup. Then backs up and restores a large state.")
+                "Backs up and restores a large state. Then runs puts side by side on clusters with and without continuous backup.")
 final class BackupCommand implements Callable<Integer> {
 
     private static final int LARGE_VALUE_BYTES = 5_000;
@@ -92,6 +92,7 @@ final class BackupCommand implements Callable<Integer> {
         for (int round = 1; round <= rounds; round++) {
             try (LocalCluster first = LocalCluster.start(home, 3, "");
                     LocalCluster second = LocalCluster.start(home, 3, "")) {
+                // Alternate, so that the order in which the clusters start favours neither.
                 boolean backUpFirst = round % 2 == 0;
                 first.restartWith(backUpFirst ? settings : Map.of());
                 second.restartWith(backUpFirst ? Map.of() : settings);
