@@ -1,4 +1,4 @@
-# A gateway that 6bd8500a accepts. Add to it for a later release, but change nothing.
+# A gateway that 4d6c3f63 accepts. Add to it for a later release, but change nothing.
 gateway: edge
 identity: front-door
 listeners:
@@ -10,6 +10,7 @@ issuers:
     issuer: https://login.test
     audiences: [shop]
     jwksUrl: https://login.test/jwks.json
+    jwksCacheDuration: 10m
     claimHeaders: {sub: x-user}
     forwardToken: true
   local:
@@ -24,6 +25,7 @@ idle-timeout: 30s
 connection_idle_timeout: 5m
 trustedHops: 1
 allowEscapedSlashes: true
+keepDoubleSlashes: true
 hosts:
   - names: [Shop.test, "*.shop.test"]
     certificate: self-signed

@@ -9,19 +9,30 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import dev.store.raft.v1.AccessUserRecord;
+import dev.store.raft.v1.BackupManifest;
+import dev.store.raft.v1.ChangeRequestRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.LockOwnerRecord;
+import dev.store.raft.v1.ZnodeRecord;
 import dev.store.server.testing.ReleasedLists;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the wire and storage formats stay compatible: fields, methods and enum values are only ever added. */
 class ReleasedProtosTest {
@@ -40,6 +51,10 @@ class ReleasedProtosTest {
             dev.store.api.v1.GatewayGrpc.getServiceDescriptor(),
             dev.store.api.v1.NamespacesGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
+            dev.store.api.v1.ReviewGrpc.getServiceDescriptor(),
+            dev.store.api.v1.SubscriptionsGrpc.getServiceDescriptor(),
+            dev.store.api.v1.ZnodesGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.KeyringPeerGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.XdsPeerGrpc.getServiceDescriptor(),
@@ -56,18 +71,38 @@ class ReleasedProtosTest {
             KeepAliveReply.getDescriptor().getFile(),
             ConfigRecord.getDescriptor().getFile(),
             InstanceRecord.getDescriptor().getFile(),
+            BackupManifest.getDescriptor().getFile(),
+            ChangeRequestRecord.getDescriptor().getFile(),
+            HealthReport.getDescriptor().getFile(),
+            ZnodeRecord.getDescriptor().getFile(),
             LockOwnerRecord.getDescriptor().getFile());
 
     private final Set<FileDescriptor> seen = new HashSet<>();
     private final Set<String> lines = new TreeSet<>();
 
-    @Test
-    void everyReleasedMessageAndMethodIsStillThere() {
+    @BeforeEach
+    void describeAllFiles() {
         for (ServiceDescriptor service : SERVICES) {
             describe(((ProtoFileDescriptorSupplier) service.getSchemaDescriptor()).getFileDescriptor());
         }
         STORED.forEach(this::describe);
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"store-api", "store-raft", "store-server"})
+    void everyProtoFileIsCompared(String module) throws IOException {
+        Path root = Path.of("..", module, "src/main/proto");
+        List<String> compared = seen.stream().map(FileDescriptor::getName).toList();
+        try (Stream<Path> files = Files.walk(root)) {
+            assertThat(files.map(file -> root.relativize(file).toString()))
+                    .filteredOn(name -> name.endsWith(".proto") && !compared.contains(name))
+                    .as("the files to add to SERVICES or STORED")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void everyReleasedMessageAndMethodIsStillThere() {
         assertThat(ReleasedLists.missing("protos.txt", lines)).isEmpty();
     }
 

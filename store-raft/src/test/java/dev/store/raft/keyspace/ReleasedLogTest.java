@@ -27,7 +27,7 @@ class ReleasedLogTest {
                 "released-log-c3596341.gz",
                 "released-log-6bd8500a.gz",
                 "released-log-level-7.gz",
-                "released-log-level-10.gz"
+                "released-log-4d6c3f63.gz"
             })
     void everyEntryOfAReleasedLogIsAppliedToTheSameState(String log) throws IOException {
         TestKeyspace test = new TestKeyspace(new MemoryStore());

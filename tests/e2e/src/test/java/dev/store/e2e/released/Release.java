@@ -38,7 +38,14 @@ record Release(Path directory) {
 
     /** The released commits, whose command output must also stay compatible. */
     static Stream<Release> promised() {
-        return Stream.of("f19ef70", "c3596341", "6bd8500a").map(Release::shared).map(Release::new);
+        return Stream.of("f19ef70", "c3596341", "6bd8500a", "4d6c3f63")
+                .map(Release::shared)
+                .map(Release::new);
+    }
+
+    /** The commits from 4d6c3f63 on, which have a continuous backup and interrupted migrations. */
+    static Stream<Release> withContinuousBackup() {
+        return all().filter(release -> Files.exists(release.continuousBackup()));
     }
 
     /** A file that all releases share. */
@@ -54,6 +61,16 @@ record Release(Path directory) {
     /** A backup of the same node. */
     Path backup() {
         return directory.resolve("backup.store");
+    }
+
+    /** The target of the same node's continuous backup, which is encrypted with {@code master.key}. */
+    Path continuousBackup() {
+        return directory.resolve("continuous");
+    }
+
+    /** The file with the address that its {@link InterruptedMigrations} copied from. */
+    Path migrationSource() {
+        return directory.resolve("migration-source.txt");
     }
 
     /** The exported configuration entries. */

@@ -31,9 +31,14 @@ class ReleaseRecorder {
     @Test
     void recordsTheDataAndOutputOfThisBuild() throws Exception {
         Release release = new Release(Release.shared(System.getProperty("release")));
-        Files.createDirectories(release.directory());
+        Files.createDirectories(release.continuousBackup());
         Map<String, String> settings = ZooKeeperRecords.settings(ProductionRecords.SETTINGS);
         settings.putAll(Map.of("snapshot.log-bytes", "1MiB", "history.keep-time", "1d"));
+        settings.put(
+                "backup.target", release.continuousBackup().toAbsolutePath().toString());
+        settings.put(
+                "backup.key-file", Release.shared("master.key").toAbsolutePath().toString());
+        settings.put("backup.interval", "15s");
         try (Cluster cluster = Cluster.start(1, settings)) {
             Node node = cluster.leader();
             StoreCommand store = Release.command(directory, node);
@@ -43,12 +48,16 @@ class ReleaseRecorder {
             OwnedLeases.record(release, Release.inProcess(directory, node), node);
             ProductionRecords.record(release, Release.inProcess(directory, node));
             new ZooKeeperRecords(release, node).record();
+            try (InterruptedMigrations migrations = new InterruptedMigrations(release, directory, node)) {
+                migrations.record();
+            }
             record(release, store, "reads.txt");
             record(release, store, "status.txt");
             run(store, "snapshot", "save", release.backup().toAbsolutePath().toString());
             run(store, "config", "export", release.export().toAbsolutePath().toString());
             recordContexts(release, store, node);
             ClientCaches.fill(node.clientEndpoint(), release.caches());
+            awaitBackup(store, node, cluster.revision());
             node.kill();
             zip(node.data(), release.data());
         }
@@ -58,6 +67,16 @@ class ReleaseRecorder {
         List<String> lines =
                 Release.type(store, commands).stream().map(CommandOutput::line).toList();
         Files.write(release.outputFile(commands), lines);
+    }
+
+    private static void awaitBackup(StoreCommand store, Node node, long revision) {
+        String[] list = {
+            "backup", "list", "-o", "json", "--config", node.settingsFile().toString()
+        };
+        String end = "\"to_revision\":" + revision + ",";
+        Await.until(Await.TIMEOUT, "a backup with " + end, () -> store.run(list)
+                .output()
+                .contains(end));
     }
 
     private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {
@@ -90,8 +109,9 @@ class ReleaseRecorder {
     private static void zip(Path source, Path target) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(target));
                 Stream<Path> files = Files.walk(source)) {
-            // The native library of RocksDB is unpacked again at each start.
+            // The native library of RocksDB is unpacked again at each start, and its text log names local paths.
             List<Path> kept = files.filter(file -> !file.startsWith(source.resolve("native")) && !file.equals(source))
+                    .filter(file -> !file.endsWith("LOG"))
                     .sorted()
                     .toList();
             for (Path file : kept) {

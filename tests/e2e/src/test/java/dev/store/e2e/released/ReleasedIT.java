@@ -3,6 +3,7 @@ package dev.store.e2e.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.Node;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1_800)
 class ReleasedIT {
     private static final String ALL = "dev.store.e2e.released.Release#all";
+    private static final String RECENT = "dev.store.e2e.released.Release#withContinuousBackup";
     private static final int DENIED = 7;
 
     /** The commands that run through {@code bin/store}, because they depend on its locale, class path or exit code. */
@@ -109,6 +111,58 @@ class ReleasedIT {
             new ZooKeeperRecords(release, node).check(true);
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(RECENT)
+    void aContinuousBackupIsRestoredCompletely(Release release) throws Exception {
+        try (Cluster cluster = Cluster.create(1, ZooKeeperRecords.settings(ProductionRecords.SETTINGS))) {
+            Node node = cluster.nodes().get(0);
+            StoreCommand.Result made = Release.command(directory, node)
+                    .run(
+                            "backup",
+                            "restore",
+                            "--at=latest",
+                            "--set=node.name=" + node.name(),
+                            "--set=node.data=" + node.data(),
+                            "--set=raft.listen=" + node.raftEndpoint(),
+                            "--set=cluster.members=" + node.setting("cluster.members"),
+                            "--set=backup.target=" + release.continuousBackup().toAbsolutePath(),
+                            "--set=backup.key-file="
+                                    + Release.shared("master.key").toAbsolutePath());
+            assertThat(made.exitCode()).as(made.output()).isZero();
+            node.start();
+            cluster.awaitReady(Await.TIMEOUT);
+            InProcessCommand store = Release.inProcess(directory, node);
+
+            for (CommandOutput before : release.recordedOutputs("reads.txt")) {
+                if (before.command().matches("(range|config (list|get|history)|(traffic|gateway) get).*")) {
+                    // A restore raises the revision of the cluster, but not those of its entries.
+                    JsonObject output = before.output().getAsJsonObject();
+                    output.remove(output.has("header_revision") ? "header_revision" : "revision");
+                    CommandOutput now = CommandOutput.of(store, before.command());
+                    assertThat(JsonCompatibility.missingContent(before.output(), now.output()))
+                            .as(now.line())
+                            .isEmpty();
+                }
+            }
+            new ZooKeeperRecords(release, node).check(true);
+            requireCredentials(release, store);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(RECENT)
+    void anInterruptedMigrationResumesFromItsCheckpoint(Release release) throws Exception {
+        try (Cluster cluster = Cluster.create(1, ProductionRecords.SETTINGS)) {
+            Node node = cluster.nodes().get(0);
+            unzip(release.data(), node.data());
+            node.start();
+            try (InterruptedMigrations migrations = new InterruptedMigrations(release, directory, node)) {
+                cluster.awaitReady(Await.TIMEOUT);
+                migrations.resume();
             }
         }
     }
