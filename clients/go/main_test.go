@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"log"
@@ -12,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"syscall"
 	"testing"
@@ -28,8 +30,11 @@ import (
 const testTimeout = 90 * time.Second
 
 // TestMain runs the test binary again under the script with-node, unless that has already started a node.
+// `go test -run TestReleased` needs no node.
 func TestMain(m *testing.M) {
-	if os.Getenv("STORE_TEST_NODE") != "" {
+	flag.Parse()
+	onlyReleased := regexp.MustCompile(`^\^?TestReleased[^|]*$`).MatchString(flag.Lookup("test.run").Value.String())
+	if onlyReleased || os.Getenv("STORE_TEST_NODE") != "" {
 		slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil)))
 		goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("os/signal.NotifyContext.func1")) // The fuzzer leaves that one.
 	}
