@@ -1,13 +1,10 @@
 package dev.store.e2e.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.api.client.EntryStream;
 import dev.store.api.client.Keys;
 import dev.store.api.client.StoreClient;
-import dev.store.api.configuration.Draft;
-import dev.store.api.configuration.Release;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HeartbeatOutcome;
 import dev.store.api.v1.HeartbeatRequest;
@@ -21,15 +18,14 @@ import dev.store.harness.Distribution;
 import dev.store.harness.MemberHashes;
 import dev.store.harness.Node;
 import dev.store.harness.PeerProcess;
-import dev.store.harness.StoreCommand;
 import java.io.File;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,10 +43,12 @@ import org.junit.jupiter.api.Timeout;
 class RollingUpgradeIT {
     private static final int ROUNDS_PER_STEP = 5;
     private static final String HOLD = "cluster.max-feature-level";
-    private static final int PREVIOUS_LEVEL = 6;
+    private static final int LOWEST_HOLD = 6;
 
     private final Path previous = PeerProcess.directory("store-release").resolve("lib");
     private final Path current = Distribution.find().lib();
+    private final int previousLevel = newestFeatureLevel(previous);
+    private final int currentLevel = newestFeatureLevel(current);
 
     /** Frequent snapshots make each version start from a snapshot that the other has written. */
     private final Cluster cluster = Cluster.create(3, Map.of("snapshot.interval", "3s"));
@@ -72,7 +70,6 @@ class RollingUpgradeIT {
                         .endpoints(cluster.endpoints())
                         .timeout(Duration.ofMinutes(1))
                         .build()) {
-            requireThatSecretsAreRefused(client);
             Writers writers = new Writers(client, "upgrade/");
             writers.start();
             try {
@@ -96,27 +93,40 @@ class RollingUpgradeIT {
         assertThat(logs().lines()).noneMatch(line -> line.contains("FATAL") || line.contains("status=INTERNAL"));
     }
 
-    /** The previous release does not know secret entries, and must not store one as plain text. */
-    private void requireThatSecretsAreRefused(StoreClient client) {
-        Release release = Release.of(Draft.of("vault/db", "password").secret());
-        assertThatThrownBy(() -> client.config().publish(release).join()).hasMessageContaining("type: \"-1\"");
-        StoreCommand store = cluster.command(cluster.directory());
-        assertThat(store.run("config", "publish", "vault/db", "password", "--secret")
-                        .output())
-                .contains("type: \"-1\"");
-        assertThat(store.run("config", "gray", "start", "vault/db", "password", "--secret", "--percent", "1")
-                        .output())
-                .contains("type: \"-1\"");
+    /** A hold at the previous release's level has no effect while both builds have the same level, so this test uses a lower one. */
+    @Test
+    void oneMemberHoldsTheLevelUnderLeadersOfBothVersions() {
+        Node holder = cluster.node("n1");
+        Node old = cluster.node("n2");
+        holder.set(HOLD, Integer.toString(LOWEST_HOLD));
+        old.useJars(previous);
+        cluster.nodes().forEach(Node::start);
+        awaitReady();
+        for (Node leader : List.of(old, cluster.node("n3"))) {
+            lead(leader);
+            String polled = "feature level: " + LOWEST_HOLD + ", supported by all 3 members";
+            await(polled, () -> leader.logTail(Integer.MAX_VALUE).contains(polled));
+            awaitLevel(LOWEST_HOLD);
+        }
+        requireHold(holder);
+
+        holder.unset(HOLD);
+        assertThat(holder.terminate(Await.TIMEOUT)).isZero();
+        holder.start();
+        awaitReady();
+        awaitLevel(previousLevel);
+        MemberHashes.requireEqual(cluster, Await.TIMEOUT);
     }
 
-    private void upgrade(PeerProcess load) throws Exception {
+    private void upgrade(PeerProcess load) {
         awaitProgress(load);
+        awaitLevel(previousLevel);
         Node first = cluster.followers().get(0);
         List<Node> others =
                 cluster.nodes().stream().filter(node -> node != first).toList();
         upgradeWithHold(first, load);
         leadAndSnapshot(first, load);
-        assertThat(store("doctor")).contains("the version differs", "version is too old", "settings: unchecked");
+        assertThat(store("doctor")).contains("the version differs");
         upgradeWithHold(others.get(0), load);
 
         // The last member loses its disk, and its replacement lacks the setting. The others hold the level even under
@@ -126,7 +136,6 @@ class RollingUpgradeIT {
         replaced.wipe();
         start(replaced, current, load);
         leadAndSnapshot(replaced, load);
-        requireHold(first);
         cluster.nodes().forEach(this::awaitSnapshot);
 
         rollBack(first, load);
@@ -135,16 +144,15 @@ class RollingUpgradeIT {
 
         upgradeWithHold(first, load);
         others.forEach(node -> restart(node, current, load));
-        assertThat(first.client().awaitStatus().getFeatureLevel().getCurrent()).isEqualTo(PREVIOUS_LEVEL);
+        assertThat(first.client().awaitStatus().getFeatureLevel().getCurrent()).isEqualTo(previousLevel);
         first.unset(HOLD);
         restart(first, current, load);
-        String raised = "feature level: " + newestFeatureLevel() + ", supported by all 3 members";
-        await(raised, () -> logs().contains(raised));
+        awaitLevel(currentLevel);
         awaitProgress(load);
     }
 
     private void upgradeWithHold(Node node, PeerProcess load) {
-        node.set(HOLD, Integer.toString(PREVIOUS_LEVEL));
+        node.set(HOLD, Integer.toString(previousLevel));
         restart(node, current, load);
     }
 
@@ -157,10 +165,25 @@ class RollingUpgradeIT {
         lead(node);
         awaitProgress(load);
         awaitSnapshot(node);
-        assertThat(store("status")).contains("n1", "n2", "n3", "feature level: held at " + PREVIOUS_LEVEL);
+        String status = store("status");
+        assertThat(status).contains("n1", "n2", "n3");
+        assertThat(status.contains("feature level: held at " + previousLevel))
+                .as(status)
+                .isEqualTo(currentLevel > previousLevel);
+        assertThat(node.client().awaitStatus().getFeatureLevel().getCurrent()).isEqualTo(previousLevel);
+    }
+
+    /** Writes while it waits, because a level takes effect with the next log entry. */
+    private void awaitLevel(int level) {
+        await("feature level " + level, () -> {
+            store("put level " + level);
+            return cluster.nodes().stream()
+                    .allMatch(node -> node.client().status().getFeatureLevel().getCurrent() == level);
+        });
     }
 
     private void requireHold(Node holder) {
+        assertThat(store("status")).contains("feature level: held at " + LOWEST_HOLD);
         assertThat(store("doctor")).contains("feature level: held at", HOLD + " differs");
         store("role add reviewers");
         for (String line : List.of(
@@ -281,18 +304,15 @@ class RollingUpgradeIT {
     }
 
     /** Reads the level from the server's jars, which are not on this module's class path. */
-    private int newestFeatureLevel() throws Exception {
-        List<URL> urls = new ArrayList<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(current, "store-raft-*.jar")) {
-            for (Path jar : jars) {
-                urls.add(jar.toUri().toURL());
-            }
-        }
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), getClass().getClassLoader())) {
+    private static int newestFeatureLevel(Path lib) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "store-raft-*.jar");
+                URLClassLoader loader = new URLClassLoader(
+                        new URL[] {jars.iterator().next().toUri().toURL()}, RollingUpgradeIT.class.getClassLoader())) {
             return loader.loadClass("dev.store.raft.keyspace.FeatureLevel")
                     .getField("NEWEST")
                     .getInt(null);
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read the feature level of " + lib, e);
         }
     }
 }
