@@ -6,7 +6,7 @@
 
   <groupId>dev.store</groupId>
   <artifactId>store-parent</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Store</name>
   <description>A strongly consistent, Raft-replicated store for service instances, configuration and locks</description>

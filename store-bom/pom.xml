@@ -7,7 +7,7 @@
   <!-- No parent: an application that imports this BOM would also import the parent's versions of gRPC, Netty and JUnit. -->
   <groupId>dev.store</groupId>
   <artifactId>store-bom</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>store-bom</name>
   <description>The versions of Store's libraries for applications</description>
