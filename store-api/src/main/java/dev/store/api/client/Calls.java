@@ -2,6 +2,7 @@ package dev.store.api.client;
 
 import dev.store.api.Internal;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
@@ -57,6 +58,11 @@ public final class Calls {
      */
     public Executor completions() {
         return completion -> scope.context.complete(completion, scope.settings.timeoutNanos());
+    }
+
+    /** The on-disk caches that closing the client waits for. */
+    public OpenCaches caches() {
+        return scope.context.caches();
     }
 
     /** Whether the client is closed. Actions scheduled with {@link #after} then run immediately. */

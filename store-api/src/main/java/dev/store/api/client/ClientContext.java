@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ConfigInstance;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +24,7 @@ final class ClientContext {
     private final @Nullable TraceContext trace;
     private final @Nullable ConfigInstance caller;
     private final Timer timer = new Timer();
+    private final OpenCaches caches = new OpenCaches();
     private final Map<String, RevisionTracker> sessions = new ConcurrentHashMap<>();
     private volatile @Nullable OperationSequencer operations;
     private @Nullable Executor workers;
@@ -91,6 +93,10 @@ final class ClientContext {
                 : ConfigInstance.newBuilder()
                         .setId(System.getenv().getOrDefault("HOSTNAME", ""))
                         .build();
+    }
+
+    OpenCaches caches() {
+        return caches;
     }
 
     Timer timer() {

@@ -129,10 +129,14 @@ public final class StoreClient implements AutoCloseable {
         return scope.context.endpoints().addresses();
     }
 
-    /** Closes the connections, which all views of this client share. Calls in flight fail with CANCELED. */
+    /**
+     * Closes the connections, which all views of this client share. Calls in flight fail with CANCELED.
+     * Waits up to 5 s for pending writes to the on-disk caches, even if the thread is interrupted. No write starts afterwards.
+     */
     @Override
     public void close() {
         scope.context.close();
+        scope.context.caches().close();
     }
 
     static String checkedNamespace(String namespace) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +29,9 @@ final class CacheWriter {
     private final Consumer<RuntimeException> failures;
     private final long budgetNanos;
     private final Map<ConfigName, ConfigVersion> waiting = new LinkedHashMap<>();
+    /** Once it is complete, the disk is no longer accessed. Any thread may complete it. */
+    private CompletableFuture<Void> finished = new CompletableFuture<>();
+
     private long spentNanos;
     private boolean hasWritten;
 
@@ -52,6 +56,34 @@ final class CacheWriter {
         this.budgetNanos = budgetNanos;
     }
 
+    /** Completes after {@link #flush}. Complete it earlier to drop the pending writes. */
+    CompletableFuture<Void> finished() {
+        return finished;
+    }
+
+    /** Writes all pending files, so that the next start finds every delivered version, and ignores later versions. */
+    void flush() {
+        try {
+            while (!waiting.isEmpty()) {
+                writeFirst();
+            }
+        } finally {
+            finished.complete(null);
+        }
+    }
+
+    /** Moves the pending writes and {@link #finished} to a writer that another thread can flush. This one writes no more. */
+    CacheWriter handOver() {
+        CacheWriter next = new CacheWriter(cache, failure -> System.getLogger(CacheWriter.class.getName())
+                .log(System.Logger.Level.WARNING, "cannot update the configuration cache", failure));
+        next.waiting.putAll(waiting);
+        next.unsaved.addAll(unsaved);
+        next.completing = completing;
+        next.finished = finished;
+        finished = CompletableFuture.completedFuture(null);
+        return next;
+    }
+
     /** Returns all intact versions. */
     List<ConfigVersion> read() {
         List<ConfigVersion> versions = new ArrayList<>();
@@ -62,7 +94,7 @@ final class CacheWriter {
     /** Returns whether an earlier run has saved all entries of the subscription. */
     boolean isComplete(ConfigSubscription subscription) {
         try {
-            return cache.isComplete(subscription);
+            return !finished.isDone() && cache.isComplete(subscription);
         } catch (UncheckedIOException e) {
             failures.accept(e);
             return false;
@@ -141,6 +173,9 @@ final class CacheWriter {
     }
 
     private void guarded(Runnable access) {
+        if (finished.isDone()) {
+            return;
+        }
         try {
             access.run();
         } catch (UncheckedIOException e) {

@@ -1,14 +1,13 @@
 package dev.store.api.configuration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.store.api.Limits;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
@@ -30,13 +29,11 @@ public final class ConfigSubscriber implements AutoCloseable {
      */
     private static final int MAX_WAITING = 256;
 
-    /** Allowance for the envelope of the subscription request. */
-    private static final int HEAD_BYTES = 64;
-
     private final Calls calls;
     private final ConfigSubscription subscription;
     private final ConfigListener listener;
     private final @Nullable CacheWriter files;
+    private final OpenCaches.@Nullable Cache openCache;
 
     /** Whether a {@link StagedConfig} decides what is acknowledged and cached. */
     private final boolean staged;
@@ -70,6 +67,9 @@ public final class ConfigSubscriber implements AutoCloseable {
     @GuardedBy("this")
     private boolean closed;
 
+    /** The thread that is running a task, and so may be in the listener. */
+    private volatile @Nullable Thread taskThread;
+
     // Only touched by the tasks, one at a time.
     private final Map<ConfigName, ConfigVersion> delivered = new HashMap<>();
     private final Acknowledgements acknowledgements = new Acknowledgements();
@@ -93,9 +93,13 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.files = cache == null
                 ? null
                 : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
+        this.openCache = files == null ? null : new OpenCaches.Cache(this::flush, files.finished());
     }
 
     void begin(Duration cacheAfter) {
+        if (openCache != null) {
+            calls.caches().add(openCache);
+        }
         enqueue(this::connect);
         if (files != null) {
             calls.after(cacheAfter, () -> enqueue(this::beginFromCache));
@@ -107,10 +111,24 @@ public final class ConfigSubscriber implements AutoCloseable {
         return begun;
     }
 
-    /** Closes the subscription. The listener gets {@link ConfigListener#onClosed}, and nothing after that. */
+    /**
+     * Closes the subscription. The listener gets {@link ConfigListener#onClosed}, and nothing after that.
+     * With a cache, waits up to 5 s until the listener has returned and its versions are written.
+     */
     @Override
     public void close() {
         end(null);
+        if (openCache != null) {
+            openCache.close();
+        }
+    }
+
+    /** The last task flushes the cache. A listener that closes cannot wait for that task, so another worker does it. */
+    private void flush() {
+        end(new StoreException(ErrorCode.CANCELED, "client: closed (expected: open)"));
+        if (files != null && Thread.currentThread().equals(taskThread)) {
+            calls.workers().execute(files.handOver()::flush);
+        }
     }
 
     private void end(@Nullable StoreException cause) {
@@ -127,14 +145,14 @@ public final class ConfigSubscriber implements AutoCloseable {
             open.cancel();
         }
         Runnable last = () -> {
+            if (files != null) {
+                notice(files::flush);
+            }
             notice(() -> listener.onClosed(cause));
             begun.completeExceptionally(
                     cause != null
                             ? cause
                             : new StoreException(ErrorCode.CANCELED, "subscription: closed (expected: open)"));
-            while (files != null && files.writeSome()) {
-                // Flush the cache, so that the next start finds every delivered version.
-            }
         };
         enqueue(last, true);
     }
@@ -193,10 +211,13 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     /** Runs a task. An internal error closes the subscription and is reported, instead of killing the thread. */
     private void guarded(Runnable task) {
+        taskThread = Thread.currentThread();
         try {
             task.run();
         } catch (RuntimeException | Error e) {
             end(new StoreException(ErrorCode.INTERNAL, "the subscription failed: " + e, Map.of(), e));
+        } finally {
+            taskThread = null;
         }
     }
 
@@ -213,7 +234,14 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private void connect() {
-        ConfigSubscription start = start();
+        // Whichever member responds, the state must be at least as new as what this client has seen or written.
+        ConfigSubscription start = ResumeRequest.build(
+                subscription.toBuilder()
+                        .setAtLeastRevision(calls.seen())
+                        .setSerializable(resumes)
+                        .build(),
+                delivered,
+                unconfirmed);
         int number;
         Calls.Stream<ConfigSubscribeRequest> before;
         synchronized (this) {
@@ -241,42 +269,6 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (late) {
             opened.cancel();
         }
-    }
-
-    /**
-     * Builds the request that resumes after the known versions. If those exceed the request limits, it requests the
-     * full state instead, and the listener gets only the differences.
-     */
-    private ConfigSubscription start() {
-        ConfigSubscription resumed = resumed();
-        if (!fits(resumed)) {
-            // Deleted entries accumulate over time. They can be dropped, because an entry that is recreated is
-            // delivered anyway.
-            delivered.values().removeIf(ConfigVersion::deleted);
-            resumed = resumed();
-        }
-        if (!fits(resumed)) {
-            unconfirmed.putAll(delivered);
-            delivered.clear();
-            resumed = resumed();
-        }
-        return resumed;
-    }
-
-    private ConfigSubscription resumed() {
-        // Whichever member responds, the state must be at least as new as what this client has seen or written.
-        ConfigSubscription.Builder start = subscription.toBuilder()
-                .setAtLeastRevision(calls.seen())
-                .setSerializable(resumes)
-                .setAcceptGzip(true);
-        delivered.forEach((name, version) ->
-                start.addKnown(ConfigKnown.newBuilder().setKey(name.toKey()).setVersion(version.number())));
-        return start.build();
-    }
-
-    private static boolean fits(ConfigSubscription resumed) {
-        return resumed.getKnownCount() <= Limits.CONFIG_SUBSCRIPTION_KNOWN
-                && resumed.getSerializedSize() <= Limits.REQUEST_BYTES - HEAD_BYTES;
     }
 
     private final class Incoming implements Calls.StreamListener<ConfigSubscribeResponse> {

@@ -189,7 +189,7 @@ public final class LiveConfig implements AutoCloseable {
         });
     }
 
-    /** Closes the subscription. */
+    /** Closes the subscription, and waits for its cache as {@link ConfigSubscriber#close} does. */
     @Override
     public void close() {
         subscriber.close();

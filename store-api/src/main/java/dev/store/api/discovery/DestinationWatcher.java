@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.re2j.PatternSyntaxException;
 import dev.store.api.client.Calls;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class DestinationWatcher implements AutoCloseable {
     private final String service;
     private final Listener listener;
     private final PolicyWatch policies;
+    private final OpenCaches caches = new OpenCaches();
 
     /** The open watches, by service. The thread that removes one closes it. */
     @GuardedBy("this")
@@ -91,7 +93,8 @@ final class DestinationWatcher implements AutoCloseable {
 
     DestinationWatcher start() {
         follow(Set.of(service));
-        policies.cacheIn(services.policyFile(service));
+        ServiceCacheFile file = services.policyFile(service);
+        policies.cacheIn(file == null ? null : file.addTo(caches));
         policies.start();
         return this;
     }
@@ -138,7 +141,8 @@ final class DestinationWatcher implements AutoCloseable {
                 }
             }
         }
-        begun.forEach((name, one) -> one.watch.complete(services.follow(name, one)));
+        begun.forEach(
+                (name, one) -> one.watch.complete(services.follow(name, one).addCacheTo(caches)));
     }
 
     /** Adopts the newest policy. Concurrent runs are safe, because each reads the newest one. */
@@ -205,7 +209,7 @@ final class DestinationWatcher implements AutoCloseable {
 
     private static void end(Map<String, WatchedService> gone) {
         gone.values().forEach(one -> {
-            var unused = one.watch.thenAccept(ResumableServiceWatch::close);
+            var unused = one.watch.thenAccept(ResumableServiceWatch::stop);
         });
     }
 
@@ -236,5 +240,6 @@ final class DestinationWatcher implements AutoCloseable {
         }
         policies.close();
         end(open);
+        caches.close();
     }
 }

@@ -5,6 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.client.Calls;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
@@ -414,8 +415,24 @@ final class ResumableServiceWatch implements ServiceWatch {
         }
     }
 
+    /** Makes closing these caches wait for the file of this watch. */
+    ResumableServiceWatch addCacheTo(OpenCaches caches) {
+        if (file != null) {
+            file.addTo(caches);
+        }
+        return this;
+    }
+
     @Override
     public void close() {
+        stop();
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    /** Closes the watch without waiting for its cache. */
+    void stop() {
         Calls.Stream<WatchServicesRequest> open;
         synchronized (lock) {
             closed = true;
@@ -426,6 +443,9 @@ final class ResumableServiceWatch implements ServiceWatch {
         }
         if (open != null) {
             open.cancel();
+        }
+        if (file != null) {
+            file.flush();
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.store.api.discovery;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesResponse;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +33,10 @@ final class ServiceCacheFile {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Path file;
+    private final OpenCaches.Cache writes = new OpenCaches.Cache(this::flush, new CompletableFuture<>());
     private @Nullable MessageLite next;
     private boolean writing;
+    private boolean closed;
 
     ServiceCacheFile(Path directory, String namespace, String service) {
         this(directory, namespace, service, ".services");
@@ -47,6 +51,25 @@ final class ServiceCacheFile {
     /** Returns the file for the traffic policy of a service. */
     static ServiceCacheFile ofPolicy(Path directory, String namespace, String service) {
         return new ServiceCacheFile(directory, namespace, service, ".policy");
+    }
+
+    /** Makes closing these caches wait for this file. */
+    ServiceCacheFile addTo(OpenCaches caches) {
+        caches.add(writes);
+        return this;
+    }
+
+    /** Ignores later content, and lets the pending write finish in the background. */
+    synchronized void flush() {
+        closed = true;
+        if (!writing) {
+            writes.finished().complete(null);
+        }
+    }
+
+    /** Flushes, and waits for the pending write. */
+    void close() {
+        writes.close();
     }
 
     @Nullable
@@ -106,6 +129,9 @@ final class ServiceCacheFile {
 
     /** Writes in the background, in the order of the calls. Returns the writing thread if this call has started one. */
     synchronized @Nullable Thread writeLater(MessageLite content) {
+        if (closed) {
+            return null;
+        }
         next = content;
         if (writing) {
             return null;
@@ -121,9 +147,12 @@ final class ServiceCacheFile {
         while (true) {
             MessageLite content;
             synchronized (this) {
-                content = next;
+                content = writes.finished().isDone() ? null : next;
                 next = null;
                 writing = content != null;
+                if (closed) {
+                    flush();
+                }
             }
             if (content == null) {
                 return;

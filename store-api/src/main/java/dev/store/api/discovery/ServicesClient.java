@@ -379,13 +379,18 @@ public final class ServicesClient {
                         calls,
                         WatchServicesRequest.newBuilder().setService(service).build(),
                         listener,
-                        directory == null ? null : new ServiceCacheFile(directory, calls.namespace(), service))
+                        directory == null
+                                ? null
+                                : new ServiceCacheFile(directory, calls.namespace(), service).addTo(calls.caches()))
                 .start();
     }
 
     @Nullable
     ServiceCacheFile policyFile(String service) {
-        return lastKnown == null ? null : ServiceCacheFile.ofPolicy(lastKnown, calls.namespace(), service);
+        return lastKnown == null
+                ? null
+                : ServiceCacheFile.ofPolicy(lastKnown, calls.namespace(), service)
+                        .addTo(calls.caches());
     }
 
     /** Watches all services of the namespace with all their instances. */

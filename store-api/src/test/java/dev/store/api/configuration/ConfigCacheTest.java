@@ -111,6 +111,20 @@ class ConfigCacheTest {
     }
 
     @Test
+    void aWriterThatTakesOverFlushesTheDeferredWritesButNoLaterOnes() {
+        CacheWriter files = new CacheWriter(cache(), failure -> {}, 0);
+        files.keep(version(1, "one"));
+        files.complete(ENTRY);
+
+        files.handOver().flush();
+        files.keep(version(2, "two"));
+        files.flush();
+
+        assertThat(kept()).isEqualTo("one");
+        assertThat(cache().isComplete(ENTRY)).isTrue();
+    }
+
+    @Test
     void filesAreCompleteOnlyAfterAllOfThemHaveBeenWritten() {
         CacheWriter files = new CacheWriter(cache(), failure -> {}, 0);
         assertThat(files.isComplete(ENTRY)).isFalse();

@@ -18,6 +18,7 @@ import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
+import io.grpc.BindableService;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -44,12 +45,13 @@ final class FakeTrafficMember implements AutoCloseable {
      *
      * @param supportsPolicies whether it is new enough to support traffic policies
      */
-    FakeTrafficMember(boolean supportsPolicies) throws IOException {
+    FakeTrafficMember(boolean supportsPolicies, BindableService... others) throws IOException {
         ServerBuilder<?> builder = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(new Services());
         if (supportsPolicies) {
             builder.addService(new Policies());
         }
+        List.of(others).forEach(builder::addService);
         server = builder.build().start();
     }
 

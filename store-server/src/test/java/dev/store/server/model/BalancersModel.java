@@ -14,7 +14,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /**
  * Checks that the server and client-side load balancers choose the instances that {@link ServiceModel} predicts,
@@ -83,9 +81,6 @@ final class BalancersModel implements Model {
         try (ServiceBalancer balancer = services.lastKnown(directory).balancer(service, near)) {
             Set<String> picked = picked(balancer);
             Model.expect(picked.equals(called), "a balancer calls %s of %s instead of %s", picked, service, called);
-            if (alsoAlone) {
-                TestCluster.await("the cache file", () -> hasFile(directory));
-            }
         }
         if (alsoAlone) {
             try (StoreClient alone = environment.cutOff();
@@ -99,14 +94,6 @@ final class BalancersModel implements Model {
                         service,
                         called);
             }
-        }
-    }
-
-    private static boolean hasFile(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.anyMatch(Files::isRegularFile);
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
         }
     }
 

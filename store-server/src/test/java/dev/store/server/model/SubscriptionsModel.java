@@ -180,9 +180,8 @@ final class SubscriptionsModel implements Model {
             present.begun().join();
             TestCluster.await("entries " + entries, () -> seen.equals(entries));
         }
-        // The files are written after the listener is called, so they may lag for a moment.
-        TestCluster.await("entries " + entries + " without a member", () -> knownAlone(environment, name, files)
-                .equals(entries));
+        Map<String, String> cached = knownAlone(environment, name, files);
+        Model.expect(cached.equals(entries), "the cache has %s instead of %s", cached, entries);
     }
 
     private static Map<String, String> knownAlone(ModelEnvironment environment, String name, Path files) {

@@ -116,7 +116,7 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
 
     private void publish() {
         known = List.copyOf(watched);
-        if (file == null) {
+        if (file == null || closed) {
             return;
         }
         try {

@@ -7,14 +7,10 @@ import dev.store.api.discovery.ServiceListener;
 import dev.store.api.discovery.ServiceWatch;
 import dev.store.harness.Await;
 import dev.store.harness.Ports;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /**
  * Tests the Java client's disk caches of configuration and services. A connected client writes them, and a client
@@ -29,10 +25,6 @@ final class ClientCaches {
     /** Fills the caches with a connected client. */
     static void fill(String endpoint, Path directory) {
         follow(endpoint, directory);
-        Await.until(
-                Await.TIMEOUT,
-                "the cache files of a service and an entry in " + directory,
-                () -> files(directory) >= 2);
     }
 
     /**
@@ -63,14 +55,5 @@ final class ClientCaches {
             known.add("max=" + config.values(ENTRY).integer("max", 0));
         }
         return known;
-    }
-
-    private static long files(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(".complete"))
-                    .count();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + directory, e);
-        }
     }
 }
