@@ -18,7 +18,9 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 final class FullYamlParser {
     private static final Set<String> NODE_SECTIONS = Set.of(
             "access",
+            "adapters",
             "audit",
+            "backup",
             "checks",
             "client",
             "cluster",
@@ -32,9 +34,11 @@ final class FullYamlParser {
             "node",
             "peer",
             "raft",
+            "secrets",
             "snapshot",
             "tls",
-            "tracing");
+            "tracing",
+            "zookeeper");
 
     private FullYamlParser() {}
 
