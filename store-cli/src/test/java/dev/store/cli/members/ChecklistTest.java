@@ -2,6 +2,8 @@ package dev.store.cli.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.FeatureLevelStatus;
@@ -43,8 +45,12 @@ class ChecklistTest {
     }
 
     private ClusterProbe cluster() {
+        return cluster(new MemberProbe("n1", status.build(), details.build(), null, 0, 0));
+    }
+
+    private static ClusterProbe cluster(MemberProbe first) {
         List<MemberProbe> probes = List.of(
-                new MemberProbe("n1", status.build(), details.build(), null, 0, 0),
+                first,
                 new MemberProbe(
                         "n2",
                         healthyStatus().setRole(MemberRole.MEMBER_ROLE_LEADER).build(),
@@ -77,6 +83,20 @@ class ChecklistTest {
 
         assertThat(check()).contains("certificates: skipped");
         assertThat(report.passed()).isTrue();
+    }
+
+    @Test
+    void aMemberThatIsTooOldToReportItsSettingsDoesNotPass() {
+        StoreException unknownCall = new StoreException(ErrorCode.UNIMPLEMENTED, "Diagnose");
+
+        new Checklist(
+                        cluster(new MemberProbe(
+                                "n1", status.build(), DiagnoseResponse.getDefaultInstance(), unknownCall, 0, 0)),
+                        report)
+                .run();
+
+        assertThat(String.join("\n", report.lines())).contains("version is too old", "settings: unchecked");
+        assertThat(report.passed()).isFalse();
     }
 
     @Test
