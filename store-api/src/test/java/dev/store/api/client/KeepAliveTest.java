@@ -267,7 +267,11 @@ class KeepAliveTest {
 
     @Test
     void anAbandonedLeaseIsNotKeptAlive() throws Exception {
-        assertThat(client.leases().open(Duration.ofMinutes(10)).cancel(true)).isTrue();
+        // The grant needs this lock, so it cannot complete before the cancellation.
+        synchronized (state) {
+            assertThat(client.leases().open(Duration.ofMinutes(10)).cancel(true))
+                    .isTrue();
+        }
         first.await(() -> state.ended(101));
 
         long id = client.leases().grant(Duration.ofMinutes(10)).join().id();
