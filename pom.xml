@@ -118,14 +118,16 @@
     <test.tags.excluded>full,long</test.tags.excluded>
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
-    <test.heap>-Xmx1g</test.heap>
+    <test.heap>-Xms1g -Xmx1g</test.heap>
     <!-- Flags that only newer JDKs accept. A profile below sets them. -->
     <test.jvm.newer/>
     <!-- Huge pages save CPU time. Where they are not available, the JVM ignores the request silently. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
+    <!-- A test JVM loads up to 30,000 classes. Bytecode verification is left to the processes that the tests start. -->
+    <test.jvm.classes>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288</test.jvm.classes>
     <!-- Tests are too short for the optimizing compiler (C2) to repay the CPU time that it takes from them. -->
     <!-- With no dead space in the old generation, tests can measure the heap. Test key stores need no slow password hash. -->
-    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
+    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${test.jvm.classes} -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -527,6 +529,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <skipIfEmpty>true</skipIfEmpty>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -557,6 +562,8 @@
               <disable>true</disable>
             </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
+            <enablePropertiesElement>false</enablePropertiesElement>
             <includes>
               <include>**/*Test.java</include>
             </includes>

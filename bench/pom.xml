@@ -104,6 +104,20 @@
       <artifactId>snappy-java</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Only for the build order: the process tests run the distribution. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -177,26 +191,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <!-- The process tests need the distribution to be built first. Without them, this module builds at the same time as the server. -->
-  <profiles>
-    <profile>
-      <id>full</id>
-      <dependencies>
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-dist</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

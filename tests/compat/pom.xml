@@ -83,17 +83,24 @@
       <version>${zookeeper.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the build order: the process tests run the distribution. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -133,7 +140,6 @@
     </plugins>
   </build>
 
-  <!-- The process tests need the distribution to be built first. Without them, this module builds at the same time as the server. -->
   <profiles>
     <profile>
       <id>full</id>
@@ -145,19 +151,6 @@
         <dependency>
           <groupId>dev.store</groupId>
           <artifactId>store-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-dist</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>provided</scope>
@@ -191,21 +184,6 @@
       <properties>
         <kubernetes.skip>false</kubernetes.skip>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-dist</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

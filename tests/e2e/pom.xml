@@ -62,17 +62,24 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only for the build order: the process tests run the distribution. -->
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -86,24 +93,10 @@
     </plugins>
   </build>
 
-  <!-- The process tests need the distribution to be built first. Without them, this module builds at the same time as the server. -->
   <profiles>
     <profile>
       <id>full</id>
       <dependencies>
-        <dependency>
-          <groupId>dev.store</groupId>
-          <artifactId>store-dist</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <!-- ExamplesIT runs a Spring application. -->
         <dependency>
           <groupId>dev.store</groupId>

@@ -55,6 +55,8 @@ final class Shell {
         environment.put("STORE_TIMEOUT", "60s");
         // So few short-lived processes repay neither a class archive nor the optimizing compiler.
         environment.put("STORE_TRAINING", "off");
+        // A warm-up takes more CPU time than a start, so only the single node has one.
+        environment.put("STORE_NODE_WARM_UP", String.valueOf(arguments[0].equals("server")));
         environment.merge("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1", (inherited, own) -> inherited + " " + own);
         return new Job(builder.start(), output);
     }

@@ -18,13 +18,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that calls fail over to other members within their timeout, and that reads stay monotonic. */
 @Timeout(60)
-@Isolated("its calls must reach a member within short timeouts")
+@Order(Integer.MAX_VALUE) // Its calls must reach a member within short timeouts, which needs a warm JVM.
+@Execution(ExecutionMode.CONCURRENT)
 class FailoverTest {
     private final FakeStore store = new FakeStore();
     private FakeMember one;

@@ -14,11 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests, for each error code, which calls are retried and how often they take effect. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RetrySafetyTest {
     private final FakeStore store = new FakeStore();
     private FakeMember one;

@@ -10,10 +10,12 @@ import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaHealth;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the health check on real replicas. */
+@Order(1) // Its long waits would otherwise come last.
 class UnfitLeaderTest {
 
     @Test

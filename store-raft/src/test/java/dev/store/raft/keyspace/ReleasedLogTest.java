@@ -10,10 +10,12 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays logs that released versions recorded, and compares the state hash after each entry. */
+@Order(2) // This computation runs while the cluster tests wait.
 class ReleasedLogTest {
     /**
      * During a rolling upgrade, members of two versions apply the same entries and compare their state hashes. A failure

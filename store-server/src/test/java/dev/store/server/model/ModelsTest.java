@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs each model for a few seconds. {@code bin/jepsen models} runs them for any length of time. */
 @Timeout(120)
 @ExtendWith(Seeds.class)
+@Order(1) // Its long waits would otherwise come last.
 class ModelsTest {
     @TempDir
     static Path directory;

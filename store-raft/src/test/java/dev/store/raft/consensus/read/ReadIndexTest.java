@@ -17,11 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests {@link ReadIndex}. */
 @Timeout(30)
+@Order(1) // Its long waits would otherwise come last.
 class ReadIndexTest {
     private static final long TERM = 7;
     private static final Quorum THREE = new Quorum(Set.of("n1", "n2", "n3"), Set.of());

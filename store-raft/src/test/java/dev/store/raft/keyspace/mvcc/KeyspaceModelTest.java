@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
  * restarts, checkpoints and compactions at random points. A second, in-memory keyspace applies the same entries and
  * must hold the same bytes.
  */
+@Order(2) // This computation runs while the cluster tests wait.
 class KeyspaceModelTest {
     private static final int STEPS = 120;
     private static final long[] LEASES = {1, 2, 3};

@@ -32,12 +32,14 @@ import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests configuration subscriptions and rollout status on a cluster. */
 @Timeout(120)
+@Order(2) // Its long waits would otherwise come last.
 class ConfigSubscribeTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);

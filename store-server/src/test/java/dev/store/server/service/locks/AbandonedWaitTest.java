@@ -31,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lease stays alive and lease expiry cannot hide a leaked entry.
  */
 @Timeout(120)
+@Order(2) // Its long waits would otherwise come last.
 class AbandonedWaitTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 

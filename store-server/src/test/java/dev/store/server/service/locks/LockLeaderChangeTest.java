@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests locks while leaders change and members stop. */
 @Timeout(120)
+@Order(1) // Its long waits would otherwise come last.
 class LockLeaderChangeTest {
     private static final String LOCK = "lock";
 

@@ -33,12 +33,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests exclusive locks over gRPC on three nodes. */
 @Timeout(120)
+@Order(2) // Its long waits would otherwise come last.
 class LocksTest {
     @TempDir
     static Path directory;

@@ -34,12 +34,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests active health checks against small real servers. */
 @Timeout(120)
+@Order(2) // Its long waits would otherwise come last.
 class ActiveChecksTest {
     private TestCluster cluster;
     private HttpServer http;
