@@ -19,12 +19,6 @@ class GitInstallIT {
     @Test
     void aCloneBuildsAnInstallationThatKnowsItsCommit() throws Exception {
         Snippet build = InstallPage.first(InstallPage.BUILD);
-        String maven = build.lines().stream()
-                .filter(line -> line.startsWith("mvn "))
-                .findFirst()
-                .orElseThrow();
-        assertThat(MarkdownTable.lines("README.md")).contains(maven);
-
         try (Machine machine = Machine.ofCurrentUser(directory)) {
             String commit = publishSources(machine);
             String repository = System.getProperty("localRepository");

@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Java examples of the README and of docs/guides/java-client.md. Each Java block there must be an excerpt of this
+ * The Java examples of docs/guides/java-client.md. Each Java block there must be an excerpt of this
  * file.
  */
 final class JavaClientExamples {
