@@ -21,7 +21,7 @@ select_stages() {
   for stage in "$@"; do
     case $stage in
       --list) printf '%s\n' "${stages[@]}" && exit ;;
-      -h | --help) sed -n '1d; /^#/!q; s/^# //p' ".ci/${0##*/}" && echo "Stages: ${stages[*]}" && exit ;;
+      -h | --help) sed -n '1d; /^#/!q; s/^# //p' "${usage_file:-.ci/${0##*/}}" && echo "Stages: ${stages[*]}" && exit ;;
     esac
     contains "$stage" "${stages[@]}" || { echo "$0: unknown stage '$stage' (expected: ${stages[*]})" >&2 && exit 2; }
   done
@@ -29,6 +29,20 @@ select_stages() {
   for stage in "${stages[@]}"; do
     if [ $# -eq 0 ] || contains "$stage" "$@"; then selected+=("$stage"); fi
   done
+}
+
+# Runs the function of `stage`, appends its output to file $1 under the heading $2, and sets `code` to its exit code.
+# shellcheck disable=SC2034 # The caller reads `code`.
+run_logged() {
+  # In an `if` or before `||`, bash would ignore `set -e` throughout the stage.
+  set +e
+  (
+    set -e
+    echo "== $2, $(date -u +%FT%TZ)"
+    "stage_${stage%%/*}"
+  ) 2>&1 | tee -a "$1"
+  code=$?
+  set -e
 }
 
 is_installed() {
@@ -104,8 +118,8 @@ programs_of() {
       lint) echo gcc git micromamba npm ;;
       console) echo chromium-headless-shell npm nginx openssl python3-venv ;;
       integration) echo tc setpriv ;;
-      clients | e2e) echo gcc git go micromamba pgrep ;;&
-      faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
+      essential | clients | e2e) echo gcc git go micromamba pgrep ;;&
+      essential | faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
       compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
       compat) echo micromamba patroni postgresql python3-consul python3-etcd3 ;;
       kubernetes) echo micromamba promtool ;;
@@ -128,7 +142,7 @@ find_reports() {
   find . \( -name node_modules -o -path ./target \) -prune -o -path '*/target/*-reports/TEST-*.xml' -exec "$@" {} +
 }
 
-# Runs `mvn verify` with the arguments $2..., and copies the reports to directory $1, since the next build replaces them.
+# Runs Maven with the arguments $2..., and copies the reports to directory $1, since the next build replaces them.
 maven_tests() {
   local directory=$1
   shift
@@ -136,7 +150,7 @@ maven_tests() {
   find_reports rm
   # Failsafe would report an earlier run's failure again in a module that runs no process test now.
   rm -f {.,*}/*/target/failsafe-reports/failsafe-summary*.xml
-  maven "$@" verify
+  maven "$@"
   mkdir -p "$directory"
   find_reports cp --parents -t "$directory"
 }

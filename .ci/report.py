@@ -1,17 +1,31 @@
-"""Prints the slowest test classes, and fails unless every test has run or belongs to .ci/release."""
+"""Prints the slowest test classes, and fails unless every test has run or belongs to a stage that was left out."""
 
 import argparse
 import re
 import subprocess
 import sys
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from xml.etree import ElementTree
 
 from java_tests import JavaTest, java_tests
 
-TAGS = {"full", "long"}
+TAGS = {"essential", "full", "long"}
+LONG_STAGES = {"long", "long-compat"}
+# The packages whose process tests have stages of their own, with their modules.
+PROCESS_STAGES = {
+    "tests/compat/src/test/java/dev/store/compat/kubernetes": "kubernetes",
+    "tests/compat/src/test/java/dev/store/compat": "compat",
+    "tests/e2e/src/test/java/dev/store/e2e": "e2e",
+    "jepsen-tests/src/test/java/dev/store/jepsen": "faults",
+}
+# The files in which the test runners of the other languages look for tests.
+OTHER_STAGES = {
+    "console/test/*.spec.js": "console",
+    "clients/python/tests/test_*.py": "clients",
+    "clients/go/*_test.go": "clients",
+}
 # The tests of tests/repository build these projects, and count the tests that ran in them.
 SAMPLE_PROJECTS = "tests/repository/src/test/projects"
 # This class is a tool that JUnit starts. It writes the files that ReleasedIT reads.
@@ -38,34 +52,52 @@ class Reports:
                 else:
                     self.passed.add((class_name, re.split(r"\W", name)[0]))
 
-    def could_run(self, test: JavaTest) -> bool:
-        """Whether the class has a name that Surefire or Failsafe selects, and that plugin has run in its module."""
-        name = test.class_name.partition("$")[0]
-        module = str(test.file).partition("/src/test/java/")[0]
-        directory = f"/{module}/target/{'failsafe' if name.endswith('IT') else 'surefire'}-reports/"
-        return name.endswith(("Test", "IT")) and any(directory in str(file) for file in self.files)
+
+def stage_of(test: JavaTest) -> str:
+    """The stage of .ci/run or .ci/release that must run the test."""
+    if "long" in test.tags:
+        return "long-compat" if test.file.is_relative_to("tests/compat") else "long"
+    if "essential" in test.tags:
+        return "essential"
+    if test.file.stem.endswith("IT") and test.file.stem != "SmokeIT":
+        return next((stage for path, stage in PROCESS_STAGES.items() if test.file.is_relative_to(path)), "integration")
+    return "integration" if "full" in test.tags else "verify"
 
 
-def check_java(files: list[Path], reports: Reports, only_long: bool) -> Iterator[str]:
-    run_by_name = {RECORDER, *re.findall(r"test=(\w+)", Path(".ci/release").read_text(encoding="utf-8"))}
+def could_run(test: JavaTest) -> bool:
+    """Whether the class has a name that Surefire or Failsafe selects, in a module of the build that has that plugin."""
+    name = test.class_name.partition("$")[0]
+    module = str(test.file).partition("/src/test/java/")[0]
+    if f"<module>{module}</module>" not in Path("pom.xml").read_text(encoding="utf-8"):
+        return False
+    pom = Path(module, "pom.xml").read_text(encoding="utf-8")
+    if name.endswith("IT"):
+        return "maven-failsafe-plugin" in pom
+    return name.endswith("Test") and "<packaging>pom" not in pom
+
+
+def check_java(files: list[Path], reports: Reports, has_run: Callable[[str], bool]) -> Iterator[str]:
+    run_by_name = {RECORDER, *re.findall(r"test=(\w+)", Path("bench/all").read_text(encoding="utf-8"))}
     for test in java_tests(f for f in files if f.suffix == ".java" and not f.is_relative_to(SAMPLE_PROJECTS)):
         if test.file.stem in run_by_name:
             continue
-        where = f"{test.file}: {test.method}"
+        where, stage = f"{test.file}: {test.method}", stage_of(test)
         if test.tags - TAGS:
-            yield f"{where} has the tags {sorted(test.tags)} (expected: full, long or none)"
-        elif ("long" in test.tags) == only_long:
+            yield f"{where} has the tags {sorted(test.tags)} (expected: essential, full, long or none)"
+        elif has_run(stage):
             if (test.class_name, test.method) not in reports.passed:
-                yield f"{where} did not run (expected: a class *Test or *IT that a stage selects)"
-        elif not only_long and not reports.could_run(test):
-            yield f"{where} would not run in .ci/release (expected: a class *Test or *IT in a module that runs them)"
+                yield f"{where} did not run (expected: a class *Test or *IT that the stage {stage} selects)"
+        elif not could_run(test):
+            yield f"{where} would not run in {stage} (expected: a class *Test or *IT in a module that runs them)"
 
 
-def check_other_languages(files: list[Path], reports: Reports) -> Iterator[str]:
+def check_other_languages(files: list[Path], reports: Reports, has_run: Callable[[str], bool]) -> Iterator[str]:
     specs = {Path("console/test", name) for name, _ in reports.passed}
     for file in files:
         # The stage `report` discovers the first kind, and check_scripts covers the second.
         if file.match(".ci/test_*.py") or file.is_relative_to(CLIENTS):
+            continue
+        if any(file.match(pattern) and not has_run(stage) for pattern, stage in OTHER_STAGES.items()):
             continue
         has_browser_test = file.is_relative_to("console/test") and re.search(rb"(?m)^\s*test\(", file.read_bytes())
         if file.parts[0] == "clients" and TEST_FILE_NAME.fullmatch(file.name):
@@ -106,8 +138,13 @@ def check_scripts(files: list[Path], release_stages: list[str]) -> Iterator[str]
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("directory", type=Path, help="the directory of the reports")
-    parser.add_argument("--long", action="store_true", help="check only that the long tier has run")
+    parser.add_argument("--without", nargs="*", default=[], help="the stages of .ci/run that were left out")
+    parser.add_argument("--only", choices=sorted(LONG_STAGES), help="the one stage of .ci/release that has run")
     arguments = parser.parse_args()
+
+    def has_run(stage: str) -> bool:
+        return bool(stage == arguments.only) if arguments.only else stage not in {*LONG_STAGES, *arguments.without}
+
     reports = Reports(arguments.directory)
     if not reports.files:
         sys.exit(f"there are no test reports in {arguments.directory}; run the other stages first")
@@ -116,13 +153,13 @@ def main() -> None:
 
     listing = subprocess.check_output(["git", "ls-files", "-z", "-co", "--exclude-standard"], text=True)
     files = [file for file in map(Path, listing.split("\0")) if file.is_file()]
-    problems = [*reports.problems, *check_java(files, reports, arguments.long)]
-    if not arguments.long:
-        problems += check_other_languages(files, reports)
+    problems = [*reports.problems, *check_java(files, reports, has_run)]
+    if not arguments.only:
+        problems += check_other_languages(files, reports, has_run)
         problems += check_scripts(files, subprocess.check_output([".ci/release", "--list"], text=True).splitlines())
     if problems:
         sys.exit("\n".join([*problems[:50], f"problems in total: {len(problems)}"]))
-    print("the whole long tier has run" if arguments.long else "every test has run, or belongs to .ci/release")
+    print("every test has run, or belongs to another stage of .ci/run or .ci/release")
 
 
 if __name__ == "__main__":

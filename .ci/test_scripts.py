@@ -17,7 +17,24 @@ class Checkout(unittest.TestCase):
         shutil.copytree(Path(__file__).parent, self.root / ".ci")
         self.write(".gitignore", "target\n__pycache__\n")
         self.write("tests/compat/clients/one/run", "#!/bin/sh\n")
+        self.write("bench/all", "")
+        self.write("pom.xml", "<version>1</version>\n<module>m</module><module>tests/e2e</module>")
+        self.write("m/pom.xml", "")
+        self.write("tests/e2e/pom.xml", "maven-failsafe-plugin")
         self.shell("git init -q")
+
+    def commit(self):
+        self.shell("git add . && git -c user.name=test -c user.email=test@example.com commit --allow-empty -m test")
+
+    def ran(self, command, exit_code=0):
+        return [line.split()[0] for line in self.shell(command, exit_code).splitlines() if line.endswith(" ran")]
+
+    def replace_stages(self, name, first_command, definitions):
+        script = self.root / name
+        before, command, after = script.read_text().rpartition(first_command)
+        self.assertTrue(command)
+        script.write_text(f"{before}need() {{ :; }}\n{definitions}\n{command}{after}")
+        self.commit()
 
     def write(self, name, text):
         file = self.root / name
@@ -63,7 +80,7 @@ class ReportTest(Checkout):
 
     def test_only_the_release_requires_long_tests(self):
         self.shell(self.CHECK)
-        self.assertIn("soak did not run", self.shell(self.CHECK + " --long", 1))
+        self.assertIn("soak did not run", self.shell(self.CHECK + " --only long", 1))
 
     def test_a_skipped_test_is_named(self):
         self.write("target/ci/TEST-B.xml", '<testcase classname="B" name="b"><skipped/></testcase>')
@@ -92,6 +109,55 @@ class ReportTest(Checkout):
         for name in forgotten:
             self.assertIn(name, output)
 
+        del forgotten["clients/go/client_test.go"]
+        output = self.shell(self.CHECK + " --without console integration faults compat clients kubernetes e2e", 1)
+        for name in forgotten:
+            self.assertIn(name, output)
+
+    def test_a_stage_that_was_left_out_excuses_only_its_own_tests(self):
+        name = "tests/e2e/src/test/java/dev/store/e2e/AnIT.java"
+        self.write(name, "class AnIT { @Test void a() {} }")
+        self.shell(self.CHECK + " --without e2e")
+        self.assertIn(name, self.shell(self.CHECK + " --without compat integration", 1))
+        self.write(name, '@Tag("essential") class AnIT { @Test void a() {} }')
+        self.assertIn(name, self.shell(self.CHECK + " --without e2e", 1))
+
+
+class RunTest(Checkout):
+    """Tests which stages .ci/run selects, with quick ones in place of the real ones."""
+
+    def setUp(self):
+        super().setUp()
+        stages = """
+            for name in "${stages[@]}"; do eval "stage_$name() { echo $name ran; }"; done
+            job() { ${JOB:-true}; echo lint ran; }
+            stage_lint() { begin lint-java job; }
+            stage_essential() { finish lint-java; echo essential ran; }
+            """
+        self.replace_stages(".ci/run", "left_out=()", stages)
+
+    def test_the_files_of_a_commit_select_one_of_three_groups_which_cover_all_stages(self):
+        selections = set()
+        for number in range(100):
+            self.write("file", str(number))
+            self.commit()
+            stages = self.ran(".ci/run")
+            self.commit()
+            self.assertEqual(self.ran(".ci/run"), stages)
+            selections.add(frozenset(stages))
+            if len(selections) == 3:
+                break
+        self.assertEqual(frozenset.intersection(*selections), {"verify", "lint", "essential", "report"})
+        self.assertEqual(frozenset.union(*selections), set(self.shell(".ci/run --list").split()))
+
+    def test_all_runs_and_times_every_stage(self):
+        output = self.shell(".ci/run --all")
+        for stage in self.shell(".ci/run --list").split():
+            self.assertRegex(output, rf"(?s){stage} ran.*== {stage} +\d+ s")
+
+    def test_a_failure_in_the_background_fails_its_stage(self):
+        self.assertIn("lint failed", self.shell("JOB=false .ci/run", 1))
+
 
 class ReleaseTest(Checkout):
     """Tests how .ci/release resumes, with two quick stages in place of the real ones."""
@@ -100,27 +166,16 @@ class ReleaseTest(Checkout):
         super().setUp()
         stages = """
             stages=(first second)
-            need() { :; }
             stage_first() { ${FIRST:-true}; echo first ran; }
             stage_second() { echo second ran; }
             """
-        script = self.root / ".ci/release"
-        before, call, after = script.read_text().partition('select_stages "$@"')
-        self.assertTrue(call)
-        script.write_text(before + stages + call + after)
-        self.commit()
-
-    def commit(self):
-        self.shell("git add . && git -c user.name=test -c user.email=test@example.com commit --allow-empty -m test")
-
-    def ran(self, command, exit_code=0):
-        return [line.split()[0] for line in self.shell(command, exit_code).splitlines() if line.endswith(" ran")]
+        self.replace_stages(".ci/release", 'select_stages "$@"', stages)
 
     def test_only_a_failed_stage_is_repeated_and_keeps_its_seed_and_log(self):
         self.assertEqual(self.ran("FIRST=false .ci/release", 1), ["second"])
         self.assertEqual(self.ran(".ci/release"), ["first"])
         self.assertEqual(self.ran(".ci/release"), [])
-        failed, passed = self.shell("grep -o 'seed [0-9]*' target/release/*/first.log").splitlines()
+        failed, passed = self.shell("grep -o 'seed [0-9]*' target/release/first/*/log").splitlines()
         self.assertEqual(failed, passed)
 
     def test_a_named_stage_runs_again_and_can_lose_its_pass(self):
@@ -131,23 +186,40 @@ class ReleaseTest(Checkout):
 
     def test_a_change_of_the_product_starts_again(self):
         self.shell(".ci/release")
-        for name in ("m/src/main/java/A.java", "pom.xml", "bin/store", "deploy/helm/templates/tests/a.yaml"):
+        for name in ("m/src/main/java/A.java", "m/pom.xml", "bin/store", "new/docs/a b"):
             self.write(name, "changed")
             self.commit()
             self.assertEqual(self.ran(".ci/release"), ["first", "second"], name)
 
-    def test_a_change_of_the_manual_or_a_test_keeps_the_passes(self):
-        self.shell("FIRST=false .ci/release", 1)
-        for name in ("README.md", "docs/images/a.png", "m/src/test/java/ATest.java"):
-            self.write(name, "changed")
+    def test_a_fix_repeats_the_stages_that_it_can_affect_with_the_same_seed(self):
+        self.write(".ci/release-scopes.txt", "a/b/ second\n\n# comment\na/|[.]ci/ none\n")
         self.commit()
-        self.assertEqual(self.ran(".ci/release"), ["first"])
+        self.shell(".ci/release")
+        passed_at = self.shell("git rev-parse --short=8 HEAD").strip()
+        for change, repeated in (
+            ("mkdir -p a/b; touch a/c", []),
+            ("touch a/b/c", ["second"]),
+            ("rm a/b/c", ["second"]),
+        ):
+            self.shell(change)
+            self.commit()
+            self.assertEqual(self.ran(".ci/release"), repeated, change)
+        self.assertRegex(self.shell(".ci/release"), rf"first +passed in \d+ s at {passed_at}")
+        self.assertEqual(len(set(self.shell("grep -roh 'seed [0-9]*' target/release").splitlines())), 1)
+
+    def test_the_real_scopes_name_real_stages(self):
+        real = Path(__file__).resolve().parent
+        stages = ["none", *subprocess.check_output([real / "release", "--list"], text=True).split()]
+        for line in re.findall(r"(?m)^[^#\n].*", (real / "release-scopes.txt").read_text()):
+            _, affected = line.split()
+            for pattern in re.split(r"\|(?![^(]*\))", affected):
+                self.assertTrue(any(re.fullmatch(pattern, stage) for stage in stages), line)
 
     def test_a_clone_continues_with_the_committed_outcomes_and_the_same_seed(self):
         self.shell("FIRST=false .ci/release", 1)
         self.commit()
         self.assertEqual(self.ran("git clone -q . target/clone && target/clone/.ci/release"), ["first"])
-        logs = "target/release/*/first.log target/clone/target/release/*/first.log"
+        logs = "target/release/first/*/log target/clone/target/release/first/*/log"
         here, there = self.shell(f"grep -oh 'seed [0-9]*' {logs}").splitlines()
         self.assertEqual(here, there)
 

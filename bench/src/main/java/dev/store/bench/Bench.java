@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
         name = "bench",
         mixinStandardHelpOptions = true,
         description = "Benchmarks Store: single components, or a real cluster under load.",
+        footer = "%n`bin/bench all` runs the benchmarks whose results the manual quotes.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RunCommand.class,

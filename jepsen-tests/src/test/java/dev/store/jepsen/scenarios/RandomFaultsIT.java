@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +51,7 @@ class RandomFaultsIT {
     private final Duration length = Duration.ofSeconds(Long.getLong("jepsen.seconds", 25));
 
     @Test
+    @Tag("essential")
     void allGuaranteesHoldUnderRandomKillsAndPauses(Cluster cluster) {
         System.out.println("store.seed=" + seed);
         Random random = new Random(seed);

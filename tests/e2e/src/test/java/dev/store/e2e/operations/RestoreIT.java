@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an application that keeps running while its cluster is restored from its last member, at the same addresses. */
 @Timeout(1_800)
+@Tag("essential")
 class RestoreIT {
     @TempDir
     Path directory;

@@ -35,11 +35,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the previous release beside this build, under load from the clients of both. No call may fail, and no member may stop. */
 @Timeout(1_800)
+@Tag("essential")
 class RollingUpgradeIT {
     private static final int ROUNDS_PER_STEP = 5;
     private static final String HOLD = "cluster.max-feature-level";

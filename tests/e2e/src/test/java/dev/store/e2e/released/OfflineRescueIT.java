@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests {@code store snapshot verify} and {@code store snapshot save --from-data} on the files of released versions. */
 @Timeout(600)
+@Tag("essential")
 class OfflineRescueIT {
     @ParameterizedTest
     @MethodSource("dev.store.e2e.released.Release#promised")

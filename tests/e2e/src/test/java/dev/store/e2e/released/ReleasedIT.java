@@ -18,6 +18,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * output and exit codes.
  */
 @Timeout(1_800)
+@Tag("essential")
 class ReleasedIT {
     private static final String ALL = "dev.store.e2e.released.Release#all";
     private static final String RECENT = "dev.store.e2e.released.Release#withContinuousBackup";
