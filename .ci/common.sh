@@ -114,7 +114,7 @@ programs_of() {
   local name
   for name in "$@"; do
     [ "$name" = report ] || echo javac mvn
-    case $name in
+    case ${name/scenarios/e2e} in
       lint) echo gcc git micromamba npm ;;
       console) echo chromium-headless-shell npm nginx openssl python3-venv ;;
       integration) echo tc setpriv ;;

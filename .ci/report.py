@@ -17,6 +17,7 @@ LONG_STAGES = {"long", "long-compat"}
 PROCESS_STAGES = {
     "tests/compat/src/test/java/dev/store/compat/kubernetes": "kubernetes",
     "tests/compat/src/test/java/dev/store/compat": "compat",
+    "tests/e2e/src/test/java/dev/store/e2e/clients": "scenarios",
     "tests/e2e/src/test/java/dev/store/e2e": "e2e",
     "jepsen-tests/src/test/java/dev/store/jepsen": "faults",
 }

@@ -45,7 +45,8 @@ class PagesIT {
 
     @BeforeAll
     static void startTheCluster() {
-        StoreCommand.Result started = store(shared).run("cluster", "start", "--base-port", String.valueOf(BASE));
+        StoreCommand.Result started =
+                store(shared).shell("STORE_NODE_WARM_UP=false bin/store cluster start --base-port " + BASE);
         assertThat(started.exitCode()).as(started.output()).isZero();
     }
 
