@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests etcd's JSON gateway on the HTTP port of a node. */
-@Timeout(120)
+// On JDK 17, a read of a response body ignores the interrupt of an ordinary timeout.
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EtcdJsonTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -115,10 +116,10 @@ class EtcdJsonTest {
                             .asBoolean())
                     .isTrue();
             etcd().put("w", "1");
-            etcd().put("w", "2");
-
             JsonNode first =
                     JSON.readTree(lines.readLine()).get("result").get("events").get(0);
+            // Events that are pending together can share one response.
+            etcd().put("w", "2");
             JsonNode second =
                     JSON.readTree(lines.readLine()).get("result").get("events").get(0);
 
