@@ -53,8 +53,14 @@ public final class FeatureLevel {
     /** The command and the records of the ZooKeeper adapter. */
     public static final int ZOOKEEPER = 10;
 
+    /**
+     * The removal of records that have outlived their subject, such as deleted configuration entries, and the deletion of
+     * namespaces. Older members assume that the record of an entry is never removed.
+     */
+    public static final int CLEANUP = 11;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = ZOOKEEPER;
+    public static final int NEWEST = CLEANUP;
 
     private FeatureLevel() {}
 
