@@ -1237,7 +1237,8 @@ type CheckState struct {
 	// When the check entered this status, by the leader's clock, in ms since 1970.
 	SinceMs int64 `protobuf:"varint,4,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	// True if the check has been critical ever since the instance was registered, which means that the instance is still
-	// starting. Service protection neither counts nor returns such an instance.
+	// starting. Service protection neither counts nor returns such an instance. While a service is protected, this is also
+	// true for the critical checks of instances that are not part of the mass failure, such as those of a crash loop.
 	NeverWell bool `protobuf:"varint,5,opt,name=never_well,json=neverWell,proto3" json:"never_well,omitempty"`
 	// Revision at which the result last changed; 0 if there is no result yet, and for "heartbeat".
 	ModRevision int64 `protobuf:"varint,6,opt,name=mod_revision,json=modRevision,proto3" json:"mod_revision,omitempty"`
@@ -1540,8 +1541,9 @@ type ServicePolicy struct {
 	unknownFields protoimpl.UnknownFields
 
 	// The protection threshold, like Envoy's panic threshold and Eureka's self-preservation. When less than this
-	// percentage of the non-draining instances is passing or warning, Resolve returns all instances with their true
-	// status and sets `protected`, and removals are delayed. 0 to 100; absent means 30; 0 disables protection.
+	// percentage is left of the non-draining instances that were recently healthy at the same time, Resolve returns them
+	// all with their true status and sets `protected`, and their removal is delayed. 0 to 100; absent means 30; 0 disables
+	// protection.
 	ProtectPercent *int32 `protobuf:"varint,1,opt,name=protect_percent,json=protectPercent,proto3,oneof" json:"protect_percent,omitempty"`
 	// The maximum time by which protection delays the removal of an instance, 0 to 30 days; absent means an hour. This
 	// ensures that a service whose instances are all gone is eventually cleaned up.
@@ -3188,11 +3190,11 @@ type ResolveResponse struct {
 	Header *ResponseHeader `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
 	// Sorted by node and id.
 	Instances []*InstanceState `protobuf:"bytes,2,rep,name=instances,proto3" json:"instances,omitempty"`
-	// Whether the service exists: it has had an instance or a policy, and has not been deleted. This distinguishes a
-	// service without instances from a misspelled name. A member that has not loaded its view yet fails with
-	// UNAVAILABLE/NOT_READY instead.
+	// Whether the service exists: it has had an instance or a policy, and has not been deleted or expired. This
+	// distinguishes a service without instances from a misspelled name. A member that has not loaded its view yet fails
+	// with UNAVAILABLE/NOT_READY instead.
 	Known bool `protobuf:"varint,3,opt,name=known,proto3" json:"known,omitempty"`
-	// True if too few instances are healthy. The response then has all instances, each with its true status.
+	// True if too few instances are healthy. The response then also has those that failed together, each with its true status.
 	Protected bool `protobuf:"varint,4,opt,name=protected,proto3" json:"protected,omitempty"`
 	// Revision of the last change to the service or its instances, including removals; 0 if the service does not exist.
 	LastChangeRevision int64 `protobuf:"varint,5,opt,name=last_change_revision,json=lastChangeRevision,proto3" json:"last_change_revision,omitempty"`

@@ -608,7 +608,8 @@ class CheckState(google.protobuf.message.Message):
     """When the check entered this status, by the leader's clock, in ms since 1970."""
     never_well: builtins.bool
     """True if the check has been critical ever since the instance was registered, which means that the instance is still
-    starting. Service protection neither counts nor returns such an instance.
+    starting. Service protection neither counts nor returns such an instance. While a service is protected, this is also
+    true for the critical checks of instances that are not part of the mass failure, such as those of a crash loop.
     """
     mod_revision: builtins.int
     """Revision at which the result last changed; 0 if there is no result yet, and for "heartbeat"."""
@@ -737,8 +738,9 @@ class ServicePolicy(google.protobuf.message.Message):
     OUTLIERS_FIELD_NUMBER: builtins.int
     protect_percent: builtins.int
     """The protection threshold, like Envoy's panic threshold and Eureka's self-preservation. When less than this
-    percentage of the non-draining instances is passing or warning, Resolve returns all instances with their true
-    status and sets `protected`, and removals are delayed. 0 to 100; absent means 30; 0 disables protection.
+    percentage is left of the non-draining instances that were recently healthy at the same time, Resolve returns them
+    all with their true status and sets `protected`, and their removal is delayed. 0 to 100; absent means 30; 0 disables
+    protection.
     """
     protect_hold_ms: builtins.int
     """The maximum time by which protection delays the removal of an instance, 0 to 30 days; absent means an hour. This
@@ -1498,12 +1500,12 @@ class ResolveResponse(google.protobuf.message.Message):
     def instances(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceState]:
         """Sorted by node and id."""
     known: builtins.bool
-    """Whether the service exists: it has had an instance or a policy, and has not been deleted. This distinguishes a
-    service without instances from a misspelled name. A member that has not loaded its view yet fails with
-    UNAVAILABLE/NOT_READY instead.
+    """Whether the service exists: it has had an instance or a policy, and has not been deleted or expired. This
+    distinguishes a service without instances from a misspelled name. A member that has not loaded its view yet fails
+    with UNAVAILABLE/NOT_READY instead.
     """
     protected: builtins.bool
-    """True if too few instances are healthy. The response then has all instances, each with its true status."""
+    """True if too few instances are healthy. The response then also has those that failed together, each with its true status."""
     last_change_revision: builtins.int
     """Revision of the last change to the service or its instances, including removals; 0 if the service does not exist."""
     @property

@@ -101,7 +101,10 @@ enum ModelBug {
      */
     STARTING_IS_FAILING(
             "balancers",
-            server("service/discovery/view/HealthCounts", "} else if (!instance.neverHealthy()) {", "} else {"),
+            server(
+                    "service/discovery/view/LiveInstance",
+                    "critical() && (!neverHealthy() || uncovered()) ?",
+                    "critical() ?"),
             server(
                     "service/discovery/view/InstanceSelection",
                     "(service.isProtected() && !live.neverHealthy())",

@@ -135,7 +135,7 @@ public final class ServiceInstance {
 
     /**
      * Whether a check has been critical ever since registration. Such an instance is not called, even in a protected
-     * service.
+     * service. While a service is protected, this is also true for dead instances that are not part of the mass failure.
      */
     public boolean starting() {
         return state.getChecksList().stream().anyMatch(CheckState::getNeverWell);

@@ -1,5 +1,11 @@
 package dev.store.server.crossprotocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.client.StoreClient;
+import dev.store.api.discovery.BalancerOptions;
+import dev.store.api.discovery.Balancing;
+import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.HealthStatus;
@@ -17,6 +23,7 @@ import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.service.discovery.DiscoveryCalls;
 import dev.store.server.testing.TestCluster;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -26,8 +33,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,22 +96,22 @@ class SharedRegistryTest {
                 .path("instance")
                 .findValuesAsText("status")
                 .contains("UP"));
-        finders.put("xDS", SharedRegistryTest::isSentByXds);
-        finders.put("DNS", SharedRegistryTest::isNamedByDns);
+        finders.put("xDS", service -> xdsEndpoints(service) > 0);
+        finders.put("DNS", service -> dnsAddresses(service) > 0);
         return finders;
     }
 
-    private static boolean isNamedByDns(String service) throws IOException {
+    private static int dnsAddresses(String service) throws IOException {
         SimpleResolver resolver = new SimpleResolver("127.0.0.1");
         resolver.setPort(dns);
         resolver.setTimeout(Duration.ofSeconds(20));
         Name name = Name.fromString(service + ".service.store.");
-        return !resolver.send(Message.newQuery(Record.newRecord(name, Type.A, DClass.IN)))
+        return resolver.send(Message.newQuery(Record.newRecord(name, Type.A, DClass.IN)))
                 .getSection(Section.ANSWER)
-                .isEmpty();
+                .size();
     }
 
-    private static boolean isSentByXds(String service) throws Exception {
+    private static int xdsEndpoints(String service) throws Exception {
         CompletableFuture<DiscoveryResponse> first = new CompletableFuture<>();
         StreamObserver<DiscoveryRequest> requests = AggregatedDiscoveryServiceGrpc.newStub(node().channel())
                 .streamAggregatedResources(new StreamObserver<>() {
@@ -127,7 +136,65 @@ class SharedRegistryTest {
         DiscoveryResponse response = first.get(20, TimeUnit.SECONDS);
         requests.onCompleted();
         return response.getResources(0).unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
-                .anyMatch(place -> place.getLbEndpointsCount() > 0);
+                .mapToInt(place -> place.getLbEndpointsCount())
+                .sum();
+    }
+
+    @Test
+    @Tag("full")
+    void noApiReturnsTheAddressesOfACrashLoopEvenInAMassFailure() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            DiscoveryCalls.register(
+                    node(),
+                    DiscoveryCalls.ephemeral("loop", "real", "" + i, 60_000).setAddress("10.0.0." + (i + 1)));
+        }
+        for (int i = 0; i < 15; i++) {
+            DiscoveryCalls.register(
+                    node(),
+                    DiscoveryCalls.ephemeral("loop", "crash", "" + i, 1_000).setAddress("10.0.1." + (i + 1)));
+            // The period of the loop.
+            Thread.sleep(200);
+        }
+        awaitCritical(15);
+        assertThat(DiscoveryCalls.resolve(node(), "loop").getProtected()).isFalse();
+        assertThatCallersGetThreeInstances();
+
+        for (int i = 0; i < 3; i++) {
+            DiscoveryCalls.register(
+                    node(),
+                    DiscoveryCalls.ephemeral("loop", "real", "" + i, 1_000).setAddress("10.0.0." + (i + 1)));
+        }
+        awaitCritical(18);
+        assertThat(DiscoveryCalls.resolve(node(), "loop").getProtected()).isTrue();
+        assertThatCallersGetThreeInstances();
+    }
+
+    private static void awaitCritical(int count) {
+        TestCluster.await(
+                "the expiries",
+                () -> DiscoveryCalls.every(node(), "loop").getInstancesList().stream()
+                                .filter(state -> state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL)
+                                .count()
+                        == count);
+    }
+
+    private static void assertThatCallersGetThreeInstances() throws Exception {
+        assertThat(DiscoveryCalls.ids(DiscoveryCalls.resolve(node(), "loop")))
+                .containsExactly("real/0", "real/1", "real/2");
+        assertThat(dnsAddresses("loop")).isEqualTo(3);
+        assertThat(xdsEndpoints("loop")).isEqualTo(3);
+        assertThat(new HttpCalls(node().clientEndpoint())
+                        .get("/eureka/apps/loop")
+                        .findValuesAsText("status"))
+                .filteredOn("UP"::equals)
+                .hasSize(3);
+        try (StoreClient store = node().connect();
+                ServiceBalancer balancer =
+                        store.services().balancer("loop", BalancerOptions.of(Balancing.ROUND_ROBIN))) {
+            balancer.ready().join();
+            assertThat(Stream.generate(() -> balancer.pick().instance().node()).limit(18))
+                    .containsOnly("real");
+        }
     }
 
     private static final class ByStore implements InstanceRegistrar {

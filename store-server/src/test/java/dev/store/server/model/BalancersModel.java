@@ -15,6 +15,8 @@ import dev.store.api.error.StoreException;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -64,9 +66,12 @@ final class BalancersModel implements Model {
                                 .zonePreference(nearFirst))
                 .join();
         int instances = (alsoAlone ? 6 : 1) + random.nextInt(7);
+        // Instances fail last, so that all that fail were healthy at the same time.
+        List<Runnable> failures = new ArrayList<>();
         for (int i = 0; i < instances; i++) {
-            fill(services, service, "" + i, model, random);
+            failures.add(fill(services, service, "" + i, model, random));
         }
+        failures.forEach(Runnable::run);
         TreeSet<String> called = new TreeSet<>(model.called());
         TreeSet<String> named = new TreeSet<>();
         for (ServiceInstance instance : services.resolve(
@@ -97,7 +102,9 @@ final class BalancersModel implements Model {
         }
     }
 
-    private static void fill(ServicesClient services, String service, String id, ServiceModel model, Random random) {
+    /** Registers an instance, which may become healthy. The returned action may make it fail. */
+    private static Runnable fill(
+            ServicesClient services, String service, String id, ServiceModel model, Random random) {
         ServiceModel.Member member = new ServiceModel.Member(
                 random.nextBoolean() ? "z1" : "z2",
                 random.nextBoolean() ? "r1" : "r2",
@@ -115,14 +122,18 @@ final class BalancersModel implements Model {
                 .reportedCheck("ready");
         services.register(member.draining() ? registration.draining() : registration)
                 .join();
-        model.put(id, member);
-        for (int report = random.nextInt(3); report > 0; report--) {
-            boolean healthy = random.nextInt(3) > 0;
-            services.report(service, "h", id, "ready", healthy ? Health.PASSING : Health.CRITICAL, "")
-                    .join();
-            member = member.reports(healthy);
-            model.put(id, member);
+        boolean passes = random.nextInt(3) > 0;
+        boolean fails = random.nextBoolean();
+        if (passes) {
+            services.report(service, "h", id, "ready", Health.PASSING, "").join();
         }
+        model.put(id, member.reports(passes));
+        return () -> {
+            if (fails) {
+                services.report(service, "h", id, "ready", Health.CRITICAL, "").join();
+                model.put(id, member.reports(passes).reports(false));
+            }
+        };
     }
 
     private static Set<String> picked(ServiceBalancer balancer) {

@@ -57,7 +57,7 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
     private boolean onlyLeaseExpired() {
         for (CheckState check : state.getChecksList()) {
             if (check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
-                    && !check.getName().equals(HEARTBEAT)) {
+                    && (check.getNeverWell() || !check.getName().equals(HEARTBEAT))) {
                 return false;
             }
         }

@@ -254,8 +254,8 @@ final class JavaDriver {
 
     private static String available(ServiceState state) {
         return state.instances().stream()
-                .filter(instance ->
-                        !instance.draining() && (state.isProtected() || instance.health() == Health.PASSING))
+                .filter(instance -> !instance.draining()
+                        && ((state.isProtected() && !instance.starting()) || instance.health() == Health.PASSING))
                 .map(ServiceInstance::id)
                 .sorted()
                 .collect(Collectors.joining(" "));

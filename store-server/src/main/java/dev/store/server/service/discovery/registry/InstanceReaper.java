@@ -11,19 +11,20 @@ import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.view.CheckStates;
+import dev.store.server.service.discovery.view.CrashLoop;
 import dev.store.server.service.discovery.view.LiveInstance;
 import dev.store.server.service.discovery.view.PanicThreshold;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
 import dev.store.server.service.discovery.view.ServiceView;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,9 @@ public final class InstanceReaper {
             long start,
             long instanceRevision,
             boolean heartbeatExpired) {}
+
+    /** An instance whose expiry has no record yet, and whether it belongs to a crash loop. */
+    private record Expiry(LiveInstance live, boolean crashed) {}
 
     private final Replica replica;
     private final ServiceRegistry registry;
@@ -89,7 +93,7 @@ public final class InstanceReaper {
         long now = nanoClock.getAsLong();
         Map<Outage, Long> still = new HashMap<>();
         for (String namespace : view.namespaces()) {
-            List<LiveInstance> unrecorded = new ArrayList<>();
+            List<Expiry> unrecorded = new ArrayList<>();
             for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
                 if (service.summary().getCritical() > 0) {
                     scan(namespace, service, now, still, unrecorded);
@@ -98,20 +102,19 @@ public final class InstanceReaper {
             recordExpiries(namespace, unrecorded);
         }
         seenNanos = still;
+        budget.dropFull(now);
     }
 
     private void scan(
-            String namespace,
-            ServiceSnapshot service,
-            long now,
-            Map<Outage, Long> still,
-            List<LiveInstance> unrecorded) {
+            String namespace, ServiceSnapshot service, long now, Map<Outage, Long> still, List<Expiry> unrecorded) {
+        ToLongFunction<LiveInstance> holdMs = PanicThreshold.holdMs(service);
+        CrashLoop loop = new CrashLoop(service.instances());
         for (LiveInstance live : service.instances()) {
             if (!live.critical()) {
                 continue;
             }
             if (live.heartbeatExpiryUnrecorded() || !live.unrecordedExpiries().isEmpty()) {
-                unrecorded.add(live);
+                unrecorded.add(new Expiry(live, loop.includes(live)));
             }
             outages(namespace, live).forEach((outage, afterMs) -> {
                 long since = seenNanos.getOrDefault(outage, now);
@@ -119,7 +122,7 @@ public final class InstanceReaper {
                 if (afterMs > 0
                         // The heartbeat that would revive the instance may be waiting.
                         && replica.expiryPause().cause() == null
-                        && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + PanicThreshold.holdMs(service))
+                        && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + holdMs.applyAsLong(live))
                         && inFlight.size() < MAX_IN_FLIGHT
                         && !inFlight.contains(outage)
                         && budget.tryAcquire(
@@ -201,12 +204,13 @@ public final class InstanceReaper {
     }
 
     /** Records when heartbeats and checks expired. Without a record, a restarted member would not know the time. */
-    private void recordExpiries(String namespace, List<LiveInstance> unrecorded) {
-        List<LiveInstance> batch = new ArrayList<>();
+    private void recordExpiries(String namespace, List<Expiry> unrecorded) {
+        List<Expiry> batch = new ArrayList<>();
         int notes = 0;
-        for (LiveInstance live : unrecorded) {
+        for (Expiry expiry : unrecorded) {
+            LiveInstance live = expiry.live;
             if (inFlight.size() < MAX_IN_FLIGHT && inFlight.add(live)) {
-                batch.add(live);
+                batch.add(expiry);
                 notes += Math.max(1, live.unrecordedExpiries().size());
                 if (notes >= EXPIRIES_PER_COMMAND) {
                     notes = 0;
@@ -220,9 +224,10 @@ public final class InstanceReaper {
         }
     }
 
-    private void writeExpiries(String namespace, List<LiveInstance> batch) {
+    private void writeExpiries(String namespace, List<Expiry> batch) {
         RecordCommand command = RecordCommand.by(JOB.in(namespace));
-        for (LiveInstance live : batch) {
+        for (Expiry expiry : batch) {
+            LiveInstance live = expiry.live;
             InstanceKey key = live.key();
             command.whenModifiedAt(key.instanceRecord(), live.modRevision());
             if (live.heartbeatExpiryUnrecorded()) {
@@ -231,18 +236,22 @@ public final class InstanceReaper {
                                 key.checkRecord(InstanceKey.HEARTBEAT),
                                 CheckRecord.newBuilder()
                                         .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
-                                        .setSinceMs(live.checks().get(0).getSinceMs())
+                                        .setSinceMs(live.expiredAtMs(InstanceKey.HEARTBEAT))
+                                        .setCrashed(expiry.crashed)
                                         .build());
             }
             for (CheckState expired : live.unrecordedExpiries()) {
                 command.whenMissing(key.checkRecord(expired.getName()))
                         .put(
                                 key.checkRecord(expired.getName()),
-                                CheckStates.next(expired, expired.getStatus(), expired.getOutput()));
+                                CheckStates.next(expired, expired.getStatus(), expired.getOutput()).toBuilder()
+                                        .setSinceMs(live.expiredAtMs(expired.getName()))
+                                        .setCrashed(expiry.crashed)
+                                        .build());
             }
         }
-        Set<LiveInstance> noted = new HashSet<>(batch);
         // If one instance has changed, the whole batch fails. The next run retries those that are still due.
-        var unused = records.commit(command.build()).whenComplete((result, failure) -> inFlight.removeAll(noted));
+        var unused = records.commit(command.build())
+                .whenComplete((result, failure) -> batch.forEach(expiry -> inFlight.remove(expiry.live)));
     }
 }

@@ -25,6 +25,15 @@ final class RemovalBudget {
         return may;
     }
 
+    /** Drops the buckets that have filled up again, which takes a second. */
+    void dropFull(long nowNanos) {
+        buckets.values().removeIf(bucket -> nowNanos - bucket.atNanos >= NANOS);
+    }
+
+    int size() {
+        return buckets.size();
+    }
+
     void clear() {
         buckets.clear();
     }

@@ -21,7 +21,7 @@ public record ActiveCheck(CheckId id, Instance instance, Check check, long creat
         return check.hasHttp() || check.hasTcp() || check.hasGrpc();
     }
 
-    static long intervalMs(Check check) {
+    public static long intervalMs(Check check) {
         return check.getIntervalMs() == 0 ? DEFAULT_INTERVAL_MS : check.getIntervalMs();
     }
 

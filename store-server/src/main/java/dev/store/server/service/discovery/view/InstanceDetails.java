@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the state of the node that it runs on; null if the node has no record
  * @param criticalRevision the revision since which its own checks have been continuously critical; 0 if they are not critical
  * @param expiredAtMs when the view saw its heartbeat expire; 0 if the heartbeat is alive, or expired before the view was loaded
- * @param modifiedAtMs when its definition was written, if it is critical; otherwise 0
+ * @param failure the times of its life if it is critical; otherwise null
  */
 record InstanceDetails(
         Map<String, CheckResult> results,
@@ -27,8 +27,8 @@ record InstanceDetails(
         @Nullable LiveInstance node,
         long criticalRevision,
         long expiredAtMs,
-        long modifiedAtMs) {
-    static final InstanceDetails NONE = new InstanceDetails(Map.of(), null, null, null, 0, 0, 0);
+        @Nullable Failure failure) {
+    static final InstanceDetails NONE = new InstanceDetails(Map.of(), null, null, null, 0, 0, null);
 
     /** The value of {@link #probed} for an instance. */
     static @Nullable Instance probedPart(Instance instance) {
@@ -45,7 +45,7 @@ record InstanceDetails(
 
     /** Estimates the heap usage, including the scheduled probes. */
     long sizeBytes() {
-        long bytes = equals(NONE) ? 0 : 56;
+        long bytes = equals(NONE) ? 0 : 56 + (failure == null ? 0 : 48);
         for (Map.Entry<String, CheckResult> result : results.entrySet()) {
             bytes += 210
                     + 2L * result.getKey().length()

@@ -53,6 +53,9 @@ final class InstanceRecords {
     /** The revision since which this view has shown the instance as critical; 0 if it is not critical. */
     private long criticalRevision;
 
+    /** Whether the service is protected because of other instances. */
+    private boolean uncovered;
+
     /**
      * The decoded record of an instance.
      *
@@ -69,7 +72,9 @@ final class InstanceRecords {
         key = live.key();
         checks = live.details().results();
         unchanged = live;
-        modifiedAtMs = live.details().modifiedAtMs();
+        Failure failure = live.details().failure();
+        modifiedAtMs = failure == null ? 0 : failure.modifiedAtMs();
+        uncovered = live.uncovered();
         leaseId = live.leaseId();
         aliveSinceMs = live.ephemeral() && leaseId != 0
                 ? live.peek().state().getChecks(0).getSinceMs()
@@ -80,6 +85,10 @@ final class InstanceRecords {
 
     InstanceKey key() {
         return key;
+    }
+
+    void setUncovered(boolean uncovered) {
+        this.uncovered = uncovered;
     }
 
     /** Applies the instance's record; null if it was deleted. */
@@ -222,6 +231,8 @@ final class InstanceRecords {
         InstanceState shown = onNode(CheckStates.withoutSecrets(state.build()), node);
         boolean critical = status == HealthStatus.HEALTH_STATUS_CRITICAL;
         long criticalSince = criticalRevision == 0 ? revision : criticalRevision;
+        boolean failed = shown.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL;
+        boolean marked = uncovered && failed && !LiveInstance.isStarting(shown, node);
         InstanceDetails details = new InstanceDetails(
                 checks,
                 shown.getInstance().equals(instance) ? null : instance.toByteString(),
@@ -229,9 +240,18 @@ final class InstanceRecords {
                 node,
                 critical ? criticalSince : 0,
                 expiredAtMs,
-                critical ? modifiedAtMs : 0);
-        LiveInstance built = new LiveInstance(key, definition.registration, shown, leaseId, details, cache);
+                failed ? Failure.of(shown, checks, critical ? modifiedAtMs : 0, marked) : null);
+        LiveInstance built = new LiveInstance(
+                key, definition.registration, marked ? asStarting(shown) : shown, leaseId, details, cache);
         return unchanged != null && unchanged.hasSameRecords(built) ? unchanged : built;
+    }
+
+    /** Clients select instances themselves, and {@code never_well} is what makes all their versions skip one in a protected service. */
+    private static InstanceState asStarting(InstanceState state) {
+        InstanceState.Builder marked = state.toBuilder();
+        marked.getChecksBuilderList()
+                .forEach(check -> check.setNeverWell(check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL));
+        return marked.build();
     }
 
     private static InstanceState onNode(InstanceState own, @Nullable LiveInstance node) {
@@ -289,7 +309,7 @@ final class InstanceRecords {
                     .build();
         }
         CheckResult recordedExpiry = checks.get(InstanceKey.HEARTBEAT);
-        long since = recordedExpiry != null ? recordedExpiry.value().getSinceMs() : expiredAtMs;
+        long since = recordedExpiry != null ? recordedExpiry.sinceMs() : expiredAtMs;
         return state.setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
                 .setOutput("no heartbeat within " + instance.getTtlMs() + " ms")
                 .setSinceMs(since == 0 ? modifiedAtMs : since)

@@ -29,7 +29,7 @@ public final class LiveInstance {
     static final int DEFAULT_WEIGHT = 100;
 
     /** This object, its key, the headers of their strings and arrays, and its places in the service's list and in two indexes. */
-    private static final int OVERHEAD_BYTES = 290;
+    private static final int OVERHEAD_BYTES = 306;
 
     private static final int EPHEMERAL = 1;
     private static final int DRAINING = 2;
@@ -52,6 +52,8 @@ public final class LiveInstance {
     private final long leaseId;
     private final long createRevision;
     private final long modRevision;
+    private final long registeredAtMs;
+    private final long sinceMs;
     private final InstanceDetails details;
     private final CacheBudget cache;
     private volatile @Nullable ResolvedInstance decoded;
@@ -78,20 +80,26 @@ public final class LiveInstance {
         this.leaseId = leaseId;
         this.createRevision = shown.getCreateRevision();
         this.modRevision = shown.getModRevision();
+        this.registeredAtMs = shown.getRegisteredAtMs();
+        this.sinceMs = shown.getSinceMs();
         this.details = details.equals(InstanceDetails.NONE) ? InstanceDetails.NONE : details;
         this.cache = cache;
     }
 
+    static boolean isStarting(InstanceState state, @Nullable LiveInstance node) {
+        boolean starting = node != null && node.neverHealthy();
+        for (CheckState check : state.getChecksList()) {
+            starting |= check.getNeverWell();
+        }
+        return starting;
+    }
+
     private static byte flags(InstanceState shown, @Nullable LiveInstance node) {
         Instance instance = shown.getInstance();
-        boolean neverHealthy = node != null && node.neverHealthy();
-        for (CheckState check : shown.getChecksList()) {
-            neverHealthy |= check.getNeverWell();
-        }
         return (byte) ((instance.getTtlMs() > 0 ? EPHEMERAL : 0)
                 | (instance.getTtlMs() >= LONG_TTL_MS ? LONG_TTL : 0)
                 | (instance.getDraining() ? DRAINING : 0)
-                | (neverHealthy ? NEVER_HEALTHY : 0)
+                | (isStarting(shown, node) ? NEVER_HEALTHY : 0)
                 | (instance.getChecksCount() > 0 ? HAS_CHECKS : 0)
                 | (instance.getHost().isEmpty() ? 0 : HAS_HOST)
                 | (instance.hasDeregisterAfterMs() ? HAS_DEREGISTER_AFTER : 0));
@@ -209,7 +217,40 @@ public final class LiveInstance {
         return status == HealthStatus.HEALTH_STATUS_CRITICAL_VALUE;
     }
 
-    /** Whether the instance is still starting: one of its checks has always been critical. */
+    long registeredAtMs() {
+        return registeredAtMs;
+    }
+
+    /** When it entered its status. */
+    long sinceMs() {
+        return sinceMs;
+    }
+
+    /** Its life, if it was healthy and is now critical; otherwise null. */
+    @Nullable
+    Failure failure() {
+        return critical() && (!neverHealthy() || uncovered()) ? details.failure() : null;
+    }
+
+    /** Whether it has failed, but not in the mass failure for which its service is protected. */
+    boolean uncovered() {
+        Failure failure = details.failure();
+        return failure != null && failure.uncovered();
+    }
+
+    /** Whether the leader has found that it belongs to a {@link CrashLoop}. */
+    boolean crashRecorded() {
+        return details.results().values().stream()
+                .anyMatch(result -> result.value().getCrashed());
+    }
+
+    /** When the view saw the heartbeat or a check expire; 0 if that happened before the view was loaded. */
+    public long expiredAtMs(String check) {
+        CheckResult result = details.results().get(check);
+        return result != null ? result.sinceMs() : check.equals(InstanceKey.HEARTBEAT) ? details.expiredAtMs() : 0;
+    }
+
+    /** Whether protection skips the instance: one of its checks has always been critical, or it is {@link #uncovered}. */
     boolean neverHealthy() {
         return (flags & NEVER_HEALTHY) != 0;
     }
@@ -242,8 +283,14 @@ public final class LiveInstance {
         return hasChecks() ? instance().getChecksList() : List.of();
     }
 
+    /** The states of its checks as they are stored. */
     public List<CheckState> checks() {
-        return state().getChecksList();
+        List<CheckState> shown = state().getChecksList();
+        return uncovered()
+                ? shown.stream()
+                        .map(check -> check.toBuilder().clearNeverWell().build())
+                        .toList()
+                : shown;
     }
 
     public long leaseId() {

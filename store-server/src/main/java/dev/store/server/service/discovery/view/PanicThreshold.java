@@ -1,6 +1,7 @@
 package dev.store.server.service.discovery.view;
 
 import dev.store.api.v1.ServicePolicy;
+import java.util.function.ToLongFunction;
 
 /**
  * The panic threshold (Envoy), or self-preservation (Eureka), of a service. When nearly all instances fail, the cause
@@ -26,7 +27,7 @@ public final class PanicThreshold {
      *
      * @param before whether it was protected before
      * @param healthy the passing or warning instances that are not draining
-     * @param all the instances that are neither draining nor still starting
+     * @param all the instances that were healthy at the same time; see {@link MassFailure}
      */
     public static boolean protects(boolean before, int healthy, int all, int percent) {
         if (percent == 0 || all == 0 || healthy == all) {
@@ -40,12 +41,17 @@ public final class PanicThreshold {
         return policy.hasProtectPercent() ? policy.getProtectPercent() : DEFAULT_PERCENT;
     }
 
-    /** The additional delay before critical instances of a service are removed. */
-    public static long holdMs(ServiceSnapshot service) {
-        if (!service.isProtected() || service.instances().size() < HELD_INSTANCES_MIN) {
-            return 0;
+    /** The additional delay before each critical instance of a service is removed. Only those that protection covers have one. */
+    public static ToLongFunction<LiveInstance> holdMs(ServiceSnapshot service) {
+        if (!service.isProtected()
+                || service.instances().stream()
+                                .filter(live -> !live.neverHealthy())
+                                .count()
+                        < HELD_INSTANCES_MIN) {
+            return live -> 0;
         }
         ServicePolicy policy = service.policy();
-        return policy.hasProtectHoldMs() ? policy.getProtectHoldMs() : DEFAULT_HOLD_MS;
+        long holdMs = policy.hasProtectHoldMs() ? policy.getProtectHoldMs() : DEFAULT_HOLD_MS;
+        return live -> live.neverHealthy() ? 0 : holdMs;
     }
 }

@@ -2,6 +2,7 @@ package dev.store.server.service.discovery.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable records of one service and its instances. Used only by the view thread. */
@@ -39,7 +41,11 @@ final class ServiceRecords {
     private LiveInstance[] beforeReload;
 
     private @Nullable ServiceRecord service;
-    private boolean wasProtected;
+
+    /** The revision and the time of the newest record. Unlike a clock, that time is the same on all members. */
+    private long writtenRevision;
+
+    private long writtenAtMs;
     private long lastChange;
     private long instanceBytes;
     private long replacedBytes;
@@ -71,6 +77,10 @@ final class ServiceRecords {
 
     void apply(RecordKind kind, ByteString key, @Nullable KeyRecord current, long revision, long atMs) {
         lastChange = Math.max(lastChange, revision);
+        if (current != null && revision >= writtenRevision) {
+            writtenRevision = revision;
+            writtenAtMs = current.modifiedAtMs();
+        }
         try {
             if (kind == RecordKind.SERVICE) {
                 service = current == null ? null : ServiceRecord.parseFrom(current.value());
@@ -131,25 +141,45 @@ final class ServiceRecords {
     ServiceSnapshot snapshot(long revision, @Nullable ServiceSnapshot nodes) {
         beforeReload = NO_INSTANCES;
         replacedBytes = 0;
-        if (pending != null) {
-            merge(pending.values(), revision, name.equals(Instances.NODES) ? null : nodes);
-            pending = pending.isEmpty() ? null : pending;
-        }
+        mergePending(revision, nodes);
         if (service == null && instances.length == 0) {
             return null;
         }
         ServiceRecord known = service == null ? ServiceRecord.getDefaultInstance() : service;
+        boolean isProtected = counts.hasFailures() && protect(known.getPolicy());
+        mergePending(revision, nodes);
         ServiceSummary.Builder summary =
-                counts.summary(known.getPolicy(), wasProtected).setService(name).setLastChangeRevision(lastChange);
+                counts.summary().setProtected(isProtected).setService(name).setLastChangeRevision(lastChange);
         if (known.hasPolicy()) {
             summary.setPolicy(known.getPolicy());
         }
-        wasProtected = summary.getProtected();
         return new ServiceSnapshot(
                 summary.build(),
                 Collections.unmodifiableList(Arrays.asList(instances)),
                 counts.hasActiveChecks(),
                 cache);
+    }
+
+    /** Returns whether the service is protected, and marks the failed instances that protection does not cover. */
+    private boolean protect(ServicePolicy policy) {
+        Predicate<LiveInstance> covered = MassFailure.find(Arrays.asList(instances), policy, writtenAtMs);
+        // The instances on a node would inherit its mark.
+        if (!name.equals(Instances.NODES)) {
+            for (LiveInstance live : instances) {
+                boolean uncovered = covered != null && live.failure() != null && !covered.test(live);
+                if (uncovered != live.uncovered()) {
+                    open(live.key()).setUncovered(uncovered);
+                }
+            }
+        }
+        return covered != null;
+    }
+
+    private void mergePending(long revision, @Nullable ServiceSnapshot nodes) {
+        if (pending != null) {
+            merge(pending.values(), revision, name.equals(Instances.NODES) ? null : nodes);
+            pending = pending.isEmpty() ? null : pending;
+        }
     }
 
     /** Moves changed records, in key order, into a new array. The instances between them are copied in blocks, and not visited. */

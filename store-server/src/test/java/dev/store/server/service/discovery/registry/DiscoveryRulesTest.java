@@ -52,6 +52,24 @@ class DiscoveryRulesTest {
         assertThat(taken(budget, "small", 1, 60_000)).isEqualTo(1);
     }
 
+    @Test
+    void removalsKeepUpWithAnyRateOfFailuresAndLeaveNoBucket() {
+        RemovalBudget budget = new RemovalBudget();
+        int due = 0;
+        for (long ms = 0; ms < 600_000; ms += 250) {
+            // 100 instances fail per second, and each stays for a minute before it is due.
+            due += 25;
+            due -= Math.min(due, taken(budget, "loop", 6_000 + due, ms));
+            budget.dropFull(TimeUnit.MILLISECONDS.toNanos(ms));
+        }
+        assertThat(due).isZero();
+        assertThat(budget.size()).isOne();
+
+        budget.dropFull(TimeUnit.SECONDS.toNanos(601));
+
+        assertThat(budget.size()).isZero();
+    }
+
     private static int taken(RemovalBudget budget, String service, int instances, long atMs) {
         int taken = 0;
         while (budget.tryAcquire(service, instances, TimeUnit.MILLISECONDS.toNanos(atMs))) {

@@ -3,7 +3,6 @@ package dev.store.server.service.discovery.view;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.api.v1.ServicePolicy;
 import dev.store.server.service.discovery.request.InstanceKey;
 import java.util.List;
 
@@ -24,12 +23,6 @@ public final class LiveInstances {
     static ServiceSnapshot snapshot(String name, List<LiveInstance> instances) {
         HealthCounts counts = new HealthCounts();
         instances.forEach(instance -> counts.add(instance, 1));
-        return new ServiceSnapshot(
-                counts.summary(ServicePolicy.getDefaultInstance(), false)
-                        .setService(name)
-                        .build(),
-                instances,
-                false,
-                UNLIMITED);
+        return new ServiceSnapshot(counts.summary().setService(name).build(), instances, false, UNLIMITED);
     }
 }

@@ -215,10 +215,8 @@ class ServiceViewTest {
     private static List<Object> contents(ServiceView of) {
         List<Object> contents = new ArrayList<>(List.of(of.memory().heldBytes()));
         for (ServiceSnapshot service : of.services("default").values()) {
-            contents.add(service.summary().toBuilder()
-                    .clearLastChangeRevision()
-                    .clearProtected()
-                    .build());
+            contents.add(service.summary().toBuilder().clearLastChangeRevision().build());
+
             contents.addAll(service.known().instances());
         }
         of.find("default", InstanceIndex.By.HOST, "n1").forEach(live -> contents.add(live.key()));

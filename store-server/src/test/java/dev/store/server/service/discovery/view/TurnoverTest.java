@@ -1,0 +1,91 @@
+package dev.store.server.service.discovery.view;
+
+import static dev.store.server.service.discovery.view.SimulatedService.FOREVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that protection tells turnover from a mass failure. Times are in seconds, and the TTL is 15. */
+class TurnoverTest {
+    private final SimulatedService service = new SimulatedService();
+
+    @ParameterizedTest
+    @CsvSource({"2,4,0", "2,1,0", "1,1,0", "1,6,5", "1,20,0", "1,21,20"})
+    void aCrashLoopNeverStartsProtection(int healthy, int period, int life) {
+        service.add("real", healthy, 0, 0, FOREVER)
+                .add("loop", 40, 1, period, life)
+                .runUntil(40 * period + 80);
+
+        assertThat(service.everProtected()).isFalse();
+        assertThat(service.snapshot().instances()).hasSize(healthy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30,32", "39,42", "40,100", "20,110"})
+    void expiriesThatALeaderChangeHasDelayedAreNoMassFailure(int lost, int elected) {
+        service.add("real", 2, 0, 0, FOREVER).add("loop", 40, 1, 1, 0).withoutLeader(lost, elected);
+
+        assertThat(service.runUntil(elected + 20).runUntil(300).everProtected()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,20,25", "0,20,18", "1,5,6", "2,10,10", "0,6,5"})
+    void deploymentsThatKillWithoutDeregisteringNeverStartProtection(int step, int period, int life) {
+        service.add("first", 5, 0, step, 600);
+        for (int i = 0; i < 6; i++) {
+            service.add("v" + i, 5, 600 + i * period, step, i == 5 ? FOREVER : life);
+        }
+
+        assertThat(service.runUntil(900).everProtected()).isFalse();
+        assertThat(service.snapshot().instances()).hasSize(5);
+    }
+
+    @Test
+    void blueAndGreenTogetherAreNotTheSizeOfTheService() {
+        service.threshold(85).add("blue", 10, 0, 0, 600).add("green", 10, 500, 0, FOREVER);
+
+        assertThat(service.runUntil(700).everProtected()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,1,0", "10,4,0", "3,4,0", "10,6,5"})
+    void aMassFailureDuringACrashLoopCoversOnlyTheRealInstances(int real, int period, int life) {
+        service.add("real", real, 0, 0, 100).add("loop", 240 / period, 1, period, life);
+
+        for (int second = 115; second < 400; second += 37) {
+            assertThat(service.runUntil(second).covered()).hasSize(real).containsOnly("real");
+            assertThat(service.snapshot().instances()).hasSizeLessThanOrEqualTo(real + 80 / period + 1);
+        }
+        assertThat(service.snapshot().instances()).hasSize(real);
+    }
+
+    @Test
+    void theRecordsOfAnEarlierDeploymentAreNeitherCountedNorCovered() {
+        service.withoutRemovals().add("blue", 12, 0, 0, 600);
+        service.add("green", 5, 500, 0, 1_500).add("green-b", 3, 500, 0, 1_600).add("green-c", 2, 500, 0, FOREVER);
+
+        assertThat(service.runUntil(2_100).everProtected()).isFalse();
+        assertThat(service.runUntil(2_120).covered()).hasSize(8).doesNotContain("blue");
+    }
+
+    @Test
+    void protectionEndsTenPointsAboveTheThresholdAlsoOnAMemberThatHasRestarted() {
+        service.add("failed", 8, 0, 0, 100).add("left", 2, 0, 0, FOREVER).add("new", 2, 200, 100, FOREVER);
+
+        assertThat(service.runUntil(199).covered()).hasSize(8);
+        assertThat(service.runUntil(299).covered()).hasSize(8);
+        assertThat(service.runUntil(300).covered()).isEmpty();
+    }
+
+    @Test
+    void instancesThatStartedOneByOneAndFailTogetherAreHeldForAnHour() {
+        for (int i = 0; i < 10; i++) {
+            service.add("real" + i, 1, 2 * i, 0, 25 - 2 * i);
+        }
+
+        assertThat(service.runUntil(3_600).covered()).hasSize(10);
+        assertThat(service.runUntil(3_710).snapshot().instances()).isEmpty();
+    }
+}
