@@ -21,4 +21,31 @@ public final class ArmeriaFlags implements FlagsProvider {
     public Boolean warnNettyVersions() {
         return false;
     }
+
+    /**
+     * The keys of this cache are whole requests with their headers and tokens, outside every memory budget. Paths name keys
+     * and services, so they rarely repeat, and the lookup in the small route table is cheap.
+     */
+    @Override
+    public String routeCacheSpec() {
+        return "off";
+    }
+
+    /** This cache has the same keys. */
+    @Override
+    public String routeDecoratorCacheSpec() {
+        return "off";
+    }
+
+    /** A request target can have many kilobytes, and this cache limits only their number. */
+    @Override
+    public String parsedPathCacheSpec() {
+        return "maximumSize=64";
+    }
+
+    /** The same applies to header values. */
+    @Override
+    public String headerValueCacheSpec() {
+        return "maximumSize=64";
+    }
 }

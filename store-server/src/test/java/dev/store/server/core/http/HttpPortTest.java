@@ -2,6 +2,7 @@ package dev.store.server.core.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.linecorp.armeria.common.Flags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,5 +97,11 @@ class HttpPortTest extends HttpPortFixture {
                     .startsWith("HTTP/1.1 413")
                     .contains("request: 20971520 bytes (expected: at most 4194304)");
         }
+    }
+
+    @Test
+    void requestsAreNotKeptInRouteCaches() {
+        assertThat(Flags.routeCacheSpec()).isNull();
+        assertThat(Flags.routeDecoratorCacheSpec()).isNull();
     }
 }
