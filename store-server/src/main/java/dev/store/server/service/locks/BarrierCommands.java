@@ -89,6 +89,11 @@ final class BarrierCommands {
                 .build();
     }
 
+    /** Closes a barrier unless it has a party. */
+    static Command close(Caller caller, String name) {
+        return RecordCommand.by(caller).then(LockOps.nested(closeIfEmpty(name))).build();
+    }
+
     /** Closes a barrier whose parties are all gone. */
     private static Txn.Builder closeIfEmpty(String name) {
         return Txn.newBuilder()

@@ -156,6 +156,18 @@ final class BarrierView implements RecordView {
         return result;
     }
 
+    /** Some of the barriers that are open although all their parties are gone. */
+    List<LockId> abandoned(int limit) {
+        synchronized (monitor) {
+            return states.entrySet().stream()
+                    .filter(barrier -> barrier.getValue().openSince != 0
+                            && barrier.getValue().parties.isEmpty())
+                    .map(Map.Entry::getKey)
+                    .limit(limit)
+                    .toList();
+        }
+    }
+
     /** Evaluates a function on the current state. */
     <T> T read(LockId id, Function<BarrierState, T> condition) {
         synchronized (monitor) {
