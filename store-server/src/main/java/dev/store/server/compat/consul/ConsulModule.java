@@ -7,6 +7,7 @@ import dev.store.server.compat.consul.kv.KeyRoutes;
 import dev.store.server.compat.consul.request.ConsulBackend;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
+import dev.store.server.compat.consul.session.PermanentSessions;
 import dev.store.server.compat.consul.session.SessionInvalidator;
 import dev.store.server.compat.consul.session.SessionMonitor;
 import dev.store.server.compat.consul.session.SessionRoutes;
@@ -30,6 +31,10 @@ public final class ConsulModule implements ServerModule {
         LocalLockState lockState = new LocalLockState(context);
         SessionMonitor monitor = new SessionMonitor(context, new SessionInvalidator(context, services, lockState));
         monitor.start(services);
+        PermanentSessions permanent = new PermanentSessions(context.replica(), context.reads());
+        context.threads().every(PermanentSessions.INTERVAL, "Consul sessions without a TTL", () -> {
+            var unused = permanent.renew();
+        });
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         "/v1/",

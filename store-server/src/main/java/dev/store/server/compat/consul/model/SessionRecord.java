@@ -24,6 +24,11 @@ public record SessionRecord(
         String name, String node, Duration lockDelay, boolean deletes, String ttl, SessionChecks checks) {
     private static final int MAX_NAME = 1_024;
     private static final Duration MAX_DELAY = Duration.ofSeconds(60);
+
+    /** The TTL of the lease of a session without a TTL. The members renew such a lease. */
+    public static final long PERMANENT_LEASE_MS =
+            Limits.LEASE_TTL_MAX.minus(MAX_DELAY).toMillis();
+
     private static final Duration MIN_TTL = Duration.ofSeconds(10);
     private static final Duration MAX_TTL = Duration.ofDays(1);
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(15);
@@ -126,9 +131,9 @@ public record SessionRecord(
         return Math.max(Limits.LEASE_TTL_MIN.toMillis(), effectiveLockDelay().toMillis());
     }
 
-    /** The TTL of the session's lease. A session without a TTL lives as long as a lease can. */
+    /** The TTL of the session's lease. */
     public long leaseMs() {
-        return ttlMillis() == 0 ? Limits.LEASE_TTL_MAX.minus(MAX_DELAY).toMillis() : TTL_MULTIPLIER * ttlMillis();
+        return ttlMillis() == 0 ? PERMANENT_LEASE_MS : TTL_MULTIPLIER * ttlMillis();
     }
 
     public ObjectNode json(SessionId id, KeyValue entry) {

@@ -9,12 +9,17 @@ import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Replica;
 import dev.store.server.compat.consul.ConsulClient;
 import dev.store.server.compat.consul.ConsulClient.Response;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.SessionId;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.Reads;
 import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +54,28 @@ class ConsulSessionsTest {
         assertThat(ttlMs(id.lease())).isEqualTo(180_000);
         assertThat(ttlMs(id.delayLease())).isEqualTo(240_000);
         assertThat(info(id.text()).path("TTL").asText()).isEqualTo("90s");
+    }
+
+    @Test
+    void aMemberRenewsOnlyTheSessionsWithoutATtl() {
+        SessionId permanent = id(session(""));
+        SessionId timed = id(session("{'TTL':'24h'}"));
+        SessionId forged = new SessionId(permanent.lease(), timed.lease());
+        store(forged.key(), "{}", forged.lease());
+        Replica follower = cluster.follower().server().replica();
+        Duration timeout = Duration.ofMinutes(1);
+        follower.fresh(ReadOptions.getDefaultInstance(), timeout).join();
+
+        try (ReadPool pool = new ReadPool(1, 16)) {
+            new PermanentSessions(follower, new Reads(follower, pool, timeout))
+                    .renew()
+                    .join();
+        }
+
+        Replica leader = cluster.leader().server().replica();
+        assertThat(List.of(permanent.lease(), permanent.delayLease(), timed.lease(), timed.delayLease()))
+                .map(lease -> leader.lease(lease).orElseThrow().keptAlive())
+                .containsExactly(true, true, false, false);
     }
 
     @Test
