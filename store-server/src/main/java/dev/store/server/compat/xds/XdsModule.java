@@ -24,6 +24,7 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.tls.ProxyCertificates;
 import dev.store.server.core.traffic.TrafficPolicies;
@@ -80,7 +81,7 @@ public final class XdsModule implements ServerModule {
         HostAddresses addresses = new HostAddresses(names, registry::changed);
         serverContext
                 .threads()
-                .every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(registry::hasSubscribers));
+                .every(ADDRESS_REFRESH_INTERVAL, "addresses", () -> addresses.refresh(this::subscribedService));
         serverContext.threads().every(TICK_INTERVAL, "unused xDS resources", registry::tick);
         pollPermissions(serverContext);
         ProxyCertificates proxyCertificates =
@@ -108,6 +109,10 @@ public final class XdsModule implements ServerModule {
                 .add(reports);
         addAdministration(serverContext, ports);
         ports.http().add(new ProxyScrapeTargets());
+    }
+
+    private @Nullable ResolvedService subscribedService(ResourceName.ServiceKey key) {
+        return registry.hasSubscribers(key) ? services.service(key.namespace(), key.service()) : null;
     }
 
     /** Adds the service behind {@code store xds}, and the peer service that it calls on the other members. */

@@ -7,6 +7,8 @@ import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.records.ResolvedService;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,17 +90,37 @@ public final class HostAddresses {
         return changes.get();
     }
 
-    /** Resolves all names again, and drops those whose services have no subscribers. */
-    public void refresh(Predicate<ServiceKey> hasSubscribers) {
-        hosts.forEach((name, host) -> {
-            host.serviceKeys.removeIf(serviceKey -> !hasSubscribers.test(serviceKey));
-            if (host.serviceKeys.isEmpty()) {
-                hosts.remove(name, host);
-                changes.incrementAndGet();
-            } else {
-                lookUp(name, host);
+    /**
+     * Drops the names that no instance of a subscribed service has any more, and resolves the others again.
+     *
+     * @param subscribed finds a service; returns null if it does not exist or has no subscribers
+     */
+    public void refresh(Function<ServiceKey, @Nullable ResolvedService> subscribed) {
+        Map<ServiceKey, Set<String>> known = new HashMap<>();
+        hosts.forEach((name, host) -> host.serviceKeys.forEach(serviceKey ->
+                known.computeIfAbsent(serviceKey, first -> new HashSet<>()).add(name)));
+        known.forEach((serviceKey, names) -> {
+            ResolvedService service = subscribed.apply(serviceKey);
+            if (service != null) {
+                service.instances()
+                        .forEach(state -> names.remove(state.getInstance().getAddress()));
+            }
+            if (!names.isEmpty()) {
+                drop(serviceKey, names);
             }
         });
+        hosts.forEach(this::lookUp);
+    }
+
+    private void drop(ServiceKey serviceKey, Set<String> names) {
+        for (String name : names) {
+            hosts.computeIfPresent(
+                    name,
+                    (same, host) -> host.serviceKeys.remove(serviceKey) && host.serviceKeys.isEmpty() ? null : host);
+        }
+        // If a name has returned since the service was read, its subscribers now start another lookup.
+        changes.incrementAndGet();
+        changed.accept(serviceKey);
     }
 
     private void lookUp(String name, Host host) {
