@@ -9,6 +9,7 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberClients;
 import dev.store.server.core.admission.BufferedCallListener;
+import dev.store.server.core.collections.BoundedMap;
 import dev.store.server.core.peer.v1.VouchRequest;
 import dev.store.server.core.peer.v1.VouchResponse;
 import dev.store.server.core.peer.v1.VoucherGrpc;
@@ -18,8 +19,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.util.Collections;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * and asks whether the secret is its own. Each {@link MemberSecret} is verified only once.
  */
 public final class PeerCallbackAuthenticator implements ServerInterceptor {
+    /** Far more than a cluster has members, so that only those that were replaced are evicted. */
+    private static final int MAX_VERIFIED = 256;
+
     private static final int TIMEOUT_SECONDS = 5;
     /** The maximum number of concurrent callbacks. A cluster has fewer members than this. */
     private static final int MAX_CALLBACKS = 64;
@@ -41,7 +45,7 @@ public final class PeerCallbackAuthenticator implements ServerInterceptor {
     private final BooleanSupplier needed;
     private final Function<String, @Nullable Channel> members;
     /** The verified secret of each member. */
-    private final Map<String, String> verified = new ConcurrentHashMap<>();
+    private final Map<String, String> verified = Collections.synchronizedMap(BoundedMap.lru(MAX_VERIFIED));
 
     private final Semaphore room = new Semaphore(MAX_CALLBACKS);
 
