@@ -8,8 +8,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Informable;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +23,19 @@ import java.util.function.Function;
  * permissions for features that are not used.
  */
 final class RelatedCaches implements AutoCloseable {
-    /** A cache, and the Store services that have read it since its last change. */
-    private record Watched<T extends HasMetadata>(String kind, ObjectCache<T> cache, Set<String> readers) {
+    /** Stands for the namespace of nodes, which have none. */
+    private static final String CLUSTER_SCOPE = "";
+
+    /**
+     * A running cache.
+     *
+     * @param users the Store services that need it
+     * @param readers those that have read it since its last change
+     */
+    private record Watched<T extends HasMetadata>(
+            String kind, ObjectCache<T> cache, Set<String> users, Set<String> readers) {
         Optional<ObjectCache<T>> read(Service service, Problems problems) {
+            users.add(InstanceMapping.storeName(service));
             readers.add(InstanceMapping.storeName(service));
             if (cache.listed()) {
                 return Optional.of(cache);
@@ -48,7 +58,7 @@ final class RelatedCaches implements AutoCloseable {
     private final Map<String, Watched<Pod>> pods = new HashMap<>();
     private final Map<String, Watched<Node>> nodes = new HashMap<>();
     private final Map<String, Watched<Ingress>> ingresses = new HashMap<>();
-    private final List<ObjectCache<?>> started = new ArrayList<>();
+
     private boolean closed;
 
     RelatedCaches(KubernetesClient kubernetes, Consumer<String> changed) {
@@ -67,7 +77,7 @@ final class RelatedCaches implements AutoCloseable {
         return switch (settings.address()) {
             case ImportSettings.LOAD_BALANCER -> Optional.of(none);
             case ImportSettings.NODE_PORT, ImportSettings.NODE_PORT_INTERNAL ->
-                nodes.computeIfAbsent("", key -> watchNodes())
+                nodes.computeIfAbsent(CLUSTER_SCOPE, key -> watchNodes())
                         .read(service, problems)
                         .map(cache -> new RelatedObjects(
                                 none.pods(), name -> Optional.ofNullable(cache.get(name)), List.of()));
@@ -86,6 +96,40 @@ final class RelatedCaches implements AutoCloseable {
                                         none.nodes(),
                                         List.of()));
         };
+    }
+
+    /**
+     * Stops the caches that only deleted Services needed. A watch outlives its namespace, so nothing else would end it.
+     *
+     * @param sources the Services that have this name in Store now
+     */
+    synchronized void releaseUnused(String storeName, List<Service> sources) {
+        Set<String> namespaces = new HashSet<>();
+        for (Service source : sources) {
+            namespaces.add(source.getMetadata().getNamespace());
+            namespaces.add(CLUSTER_SCOPE);
+        }
+        all().forEach(caches -> caches.entrySet()
+                .removeIf(cache -> !namespaces.contains(cache.getKey()) && release(cache.getValue(), storeName)));
+    }
+
+    /** Removes a user of a cache, and returns whether that has stopped the cache. */
+    private static boolean release(Watched<?> watched, String storeName) {
+        watched.readers().remove(storeName);
+        boolean last = watched.users().remove(storeName) && watched.users().isEmpty();
+        if (last) {
+            watched.cache().close();
+        }
+        return last;
+    }
+
+    /** The number of running caches, for tests. */
+    synchronized int size() {
+        return all().stream().mapToInt(Map::size).sum();
+    }
+
+    private List<Map<String, ? extends Watched<?>>> all() {
+        return List.of(pods, nodes, ingresses);
     }
 
     private Watched<Pod> watchPods(String namespace) {
@@ -127,13 +171,13 @@ final class RelatedCaches implements AutoCloseable {
         });
         cache.onChangeOf(relevant, wake);
         cache.start(wake);
-        started.add(cache);
-        return new Watched<>(kind, cache, readers);
+        return new Watched<>(kind, cache, new HashSet<>(), readers);
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        started.forEach(ObjectCache::close);
+        all().forEach(caches ->
+                caches.values().forEach(watched -> watched.cache().close()));
     }
 }

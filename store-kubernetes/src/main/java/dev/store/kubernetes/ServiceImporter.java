@@ -80,6 +80,7 @@ final class ServiceImporter implements Reconciler {
     @Override
     public void reconcile(String name, Problems problems) {
         List<Service> sources = servicesByStoreName.apply(name);
+        related.releaseUnused(name, sources);
         Set<String> undecided = new HashSet<>();
         Map<String, InstanceMapping.Imported> desired = desired(sources, undecided, problems);
         ResolveResponse current = context.store().service(name);
