@@ -22,6 +22,10 @@ const (
 	cacheMagic = "STORECF1"
 	// cacheDelay is how long a new subscription waits for the cluster before it uses the cache.
 	cacheDelay = 2 * time.Second
+	// partPattern names a file while it is written.
+	partPattern = "store-*.part"
+	// abandonedAfter is the age from which such a file cannot belong to a running process that shares the directory.
+	abandonedAfter = 24 * time.Hour
 )
 
 // cacheFile holds the last state of one subscription: a ConfigEntry, or a WatchServicesResponse.
@@ -64,8 +68,28 @@ func (r *resumable) readCache(cache cacheFile, state proto.Message) bool {
 
 // writeCache stores a state, or removes the file if the state is nil. A failure does not stop the stream.
 func (r *resumable) writeCache(cache cacheFile, state proto.Message) {
+	r.client.removeAbandonedFiles(cache)
 	if err := cache.write(state); err != nil {
 		r.client.log.Warn("store: cannot write the cache", "stream", r.what, "error", err)
+	}
+}
+
+// removeAbandonedFiles removes the files of processes that exited during a write, once for each directory. These files
+// only take space, so failures are ignored.
+func (c *Client) removeAbandonedFiles(cache cacheFile) {
+	if cache.path == "" {
+		return
+	}
+	directory := filepath.Dir(cache.path)
+	if _, done := c.sweptCaches.LoadOrStore(directory, true); done {
+		return
+	}
+	names, _ := fs.Glob(os.DirFS(directory), partPattern)
+	for _, name := range names {
+		path := filepath.Join(directory, name)
+		if info, err := os.Lstat(path); err == nil && time.Since(info.ModTime()) > abandonedAfter {
+			_ = os.Remove(path)
+		}
 	}
 }
 
@@ -98,7 +122,7 @@ func (c cacheFile) write(state proto.Message) error {
 	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(c.path), 0o700)); err != nil {
 		return err
 	}
-	file, err := os.CreateTemp(filepath.Dir(c.path), "*.part")
+	file, err := os.CreateTemp(filepath.Dir(c.path), partPattern)
 	if err != nil {
 		return err
 	}

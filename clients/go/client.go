@@ -26,6 +26,7 @@ type Client struct {
 	operations   *sequencer
 	revision     atomic.Int64 // The highest revision seen. Subscriptions never start from an older state.
 	streams      atomic.Int64 // The number of running streams and subscriptions.
+	sweptCaches  sync.Map     // The cache directories whose abandoned files have been removed.
 
 	// Close has two phases. ctx ends first, which makes the goroutines release what they hold in the cluster. Calls
 	// work until disconnected is closed.

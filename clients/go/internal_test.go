@@ -6,9 +6,11 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	pb "store.dev/store/storev1"
 )
@@ -21,6 +23,24 @@ func (c *Client) StartWithFirstMember() *Client {
 
 // ExpireLocally has the effect of an outage that lasts for the TTL.
 func (l *Lock) ExpireLocally() { l.lease.lose(errorf(ErrLeaseNotFound, "expired")) }
+
+func TestOnlyOldTemporaryFilesAreRemoved(t *testing.T) {
+	directory, old := t.TempDir(), time.Unix(1, 0)
+	files := map[string]time.Time{"store-1.part": old, "store-2.part": time.Now(), "foreign.part": old}
+	for name, modified := range files {
+		path := filepath.Join(directory, name)
+		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Chtimes(path, modified, modified)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stream := resumable{client: &Client{}}
+	stream.writeCache(newCacheFile(directory, "config", "n"), &pb.ConfigEntry{})
+	for name := range files {
+		if _, err := os.Stat(filepath.Join(directory, name)); (err != nil) != (name == "store-1.part") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
 
 func TestClientsSpreadOverMembers(t *testing.T) {
 	first := map[string]bool{}

@@ -1,4 +1,5 @@
 import importlib
+import os
 import pkgutil
 import random
 from contextlib import suppress
@@ -94,3 +95,12 @@ def test_a_pem_file_from_windows(node, tmp_path, encoding):
 def test_all_generated_modules_load():
     for module in pkgutil.iter_modules(v1.__path__):
         importlib.import_module(f"store_client.v1.{module.name}")
+
+
+def test_only_old_temporary_files_are_removed(tmp_path):
+    for name in ("store-old.part", "foreign.part"):
+        (tmp_path / name).touch()
+        os.utime(tmp_path / name, (1, 1))
+    (tmp_path / "store-new.part").touch()
+    CacheFile(tmp_path, "config", "n").write(ConfigEntry())
+    assert {path.name for path in tmp_path.glob("*.part")} == {"foreign.part", "store-new.part"}

@@ -3,7 +3,9 @@
 import hashlib
 import os
 import tempfile
+import time
 from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
 
 from google.protobuf.message import DecodeError, Message
@@ -18,6 +20,17 @@ FALLBACK_SECONDS = 2.0
 _MAGIC = b"STOREPY1"
 _HEADER_BYTES = len(_MAGIC) + 32
 _MAX_BYTES = 64 << 20
+# A younger temporary file may belong to a running process that shares the directory.
+_ABANDONED_SECONDS = 24 * 3600
+
+
+@lru_cache
+def _remove_abandoned_files(directory: Path) -> None:
+    """Removes the files of processes that exited during a write, once for each directory."""
+    with suppress(OSError):
+        for path in directory.glob("store-*.part"):
+            if time.time() - path.lstat().st_mtime > _ABANDONED_SECONDS:
+                path.unlink()
 
 
 class CacheFile:
@@ -56,7 +69,8 @@ class CacheFile:
 
     def _replace(self, body: bytes) -> None:
         self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(dir=self._path.parent, suffix=".part")  # Its mode is 0600.
+        _remove_abandoned_files(self._path.parent)
+        descriptor, temporary = tempfile.mkstemp(dir=self._path.parent, prefix="store-", suffix=".part")  # Mode 0600.
         try:
             with open(descriptor, "wb") as file:
                 file.write(_MAGIC + hashlib.sha256(body).digest() + body)

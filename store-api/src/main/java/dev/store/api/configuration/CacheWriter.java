@@ -169,6 +169,7 @@ final class CacheWriter {
 
     /** Removes the files of entries that were deleted while this instance was not subscribed. */
     void sweep(Predicate<ConfigName> ended) {
+        guarded(cache::removeAbandonedFiles);
         guarded(() -> cache.names().stream().filter(ended).forEach(name -> guarded(() -> cache.sweep(name))));
     }
 

@@ -1,6 +1,7 @@
 package dev.store.api.configuration;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.files.AbandonedFiles;
 import dev.store.api.files.PrivateFiles;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigEntry;
@@ -12,7 +13,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,8 @@ final class ConfigCache {
     private static final byte[] WITHHELD = "STORESEC".getBytes(StandardCharsets.US_ASCII);
     private static final int HASH_BYTES = 32;
     private static final String SUFFIX = ".config";
+    private static final Pattern PART = Pattern.compile(".+\\.config\\.\\d+-\\d+\\.part");
+    private static final int CREATE_ATTEMPTS = 10;
 
     private static final AtomicInteger WRITERS = new AtomicInteger();
 
@@ -100,8 +106,7 @@ final class ConfigCache {
         Path target = file(version.name());
         Path part = target.resolveSibling(target.getFileName() + partSuffix);
         try {
-            Files.createDirectories(target.getParent());
-            try (FileChannel channel = PrivateFiles.create(part)) {
+            try (FileChannel channel = create(part)) {
                 while (file.hasRemaining()) {
                     channel.write(file);
                 }
@@ -114,6 +119,20 @@ final class ConfigCache {
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot cache " + version.name() + " in " + directory, e);
+        }
+    }
+
+    /** Creates a file and its directory, which another instance may remove while it is empty. */
+    private static FileChannel create(Path part) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Files.createDirectories(part.getParent());
+                return PrivateFiles.create(part);
+            } catch (NoSuchFileException | FileAlreadyExistsException e) {
+                if (attempt == CREATE_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -146,6 +165,22 @@ final class ConfigCache {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot remove " + name + " from " + directory, e);
         }
+        removeIfEmpty(directory.resolve(name.group()));
+    }
+
+    private static void removeIfEmpty(Path group) {
+        try {
+            if (Files.isDirectory(group, LinkOption.NOFOLLOW_LINKS)) {
+                Files.delete(group);
+            }
+        } catch (IOException e) {
+            // The group has other files.
+        }
+    }
+
+    /** Removes the temporary files of writes that never finished. */
+    void removeAbandonedFiles() {
+        listed(directory).forEach(group -> AbandonedFiles.delete(group, PART));
     }
 
     /** Returns all intact versions, marked as stale. */

@@ -182,4 +182,28 @@ class ConfigCacheTest {
         assertThat(Files.getPosixFilePermissions(directory.resolve("default/g/n.config")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
+
+    @Test
+    void theDirectoryOfAGroupGoesWithItsLastEntry() {
+        cache().write(version(1, "one"));
+        cache().remove(ConfigName.of("g/other"));
+        assertThat(kept()).isEqualTo("one");
+
+        cache().remove(ConfigName.of("g/n"));
+        assertThat(directory.resolve("default")).isEmptyDirectory();
+    }
+
+    @Test
+    void onlyOldTemporaryFilesAreSwept() throws Exception {
+        cache().write(version(1, "one"));
+        Path group = directory.resolve("default/g");
+        Files.setLastModifiedTime(group.resolve("n.config"), LONG_AGO);
+        Files.setLastModifiedTime(Files.createFile(group.resolve("n.config.7-1.part")), LONG_AGO);
+        Files.setLastModifiedTime(Files.createFile(group.resolve("foreign.part")), LONG_AGO);
+        Files.createFile(group.resolve("n.config.8-1.part"));
+
+        new CacheWriter(cache(), failure -> {}).sweep(name -> false);
+
+        assertThat(group.toFile().list()).containsOnly("n.config", "foreign.part", "n.config.8-1.part");
+    }
 }

@@ -5,6 +5,7 @@ import dev.store.api.discovery.ServiceWatch;
 import dev.store.api.discovery.ServicesClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.files.AbandonedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,8 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
         this.timeout = timeout;
         try {
             if (file != null && Files.exists(file)) {
+                AbandonedFiles.delete(
+                        file.resolveSibling(""), Pattern.compile(Pattern.quote(file.getFileName() + ".") + "\\d+"));
                 known = List.copyOf(Files.readAllLines(file));
             }
         } catch (IOException e) {
