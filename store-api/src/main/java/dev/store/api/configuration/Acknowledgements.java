@@ -24,6 +24,12 @@ final class Acknowledgements {
         }
     }
 
+    void forget(ConfigName name) {
+        running.remove(name);
+        failures.remove(name);
+        reported.remove(name);
+    }
+
     String lastFailure(ConfigName name) {
         return failures.getOrDefault(name, "");
     }

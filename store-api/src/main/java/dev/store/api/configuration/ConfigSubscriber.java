@@ -73,6 +73,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     // Only touched by the tasks, one at a time.
     private final Map<ConfigName, ConfigVersion> delivered = new HashMap<>();
     private final Acknowledgements acknowledgements = new Acknowledgements();
+    private final RecentDeletions deletions = new RecentDeletions();
     /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
     private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
 
@@ -363,9 +364,17 @@ public final class ConfigSubscriber implements AutoCloseable {
                 keep(version, failure);
                 acknowledge(version, failure);
             }
+            deletions.record(version, this::forget);
         }
         if (message.getInStep()) {
             inStep();
+        }
+    }
+
+    private void forget(ConfigName deleted) {
+        if (!subscription.getEntriesList().contains(deleted.toKey())) {
+            delivered.remove(deleted);
+            acknowledgements.forget(deleted);
         }
     }
 
@@ -383,6 +392,7 @@ public final class ConfigSubscriber implements AutoCloseable {
             if (!staged) {
                 keep(gone, failure);
             }
+            deletions.record(gone, this::forget);
         });
         resumes = true;
         streamInStep = true;

@@ -22,8 +22,7 @@ final class ResumeRequest {
             Map<ConfigName, ConfigVersion> unconfirmed) {
         ConfigSubscription resumed = resumed(subscription, delivered);
         if (!fits(resumed)) {
-            // Deleted entries accumulate over time. They can be dropped, because an entry that is recreated is
-            // delivered anyway.
+            // Deleted entries can be dropped, because an entry that is recreated is delivered anyway.
             delivered.values().removeIf(ConfigVersion::deleted);
             resumed = resumed(subscription, delivered);
         }

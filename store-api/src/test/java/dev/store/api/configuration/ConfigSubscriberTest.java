@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class ConfigSubscriberTest {
     private final BlockingQueue<ConfigSubscription> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> ended = new LinkedBlockingQueue<>();
-    private final BlockingQueue<StreamObserver<?>> open = new LinkedBlockingQueue<>();
+    private final BlockingQueue<StreamObserver<ConfigSubscribeResponse>> open = new LinkedBlockingQueue<>();
     private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
 
     /** A fake service on which the n-th stream delivers version n. */
@@ -93,6 +93,44 @@ class ConfigSubscriberTest {
         } finally {
             member.shutdownNow();
         }
+    }
+
+    @Test
+    void aReconnectNamesLiveEntriesButOnlyRecentDeletions() throws IOException, InterruptedException {
+        Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                .addService(new NumberedStreams())
+                .build()
+                .start();
+        try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
+                ConfigSubscriber subscriber = client.config().follow().start(change -> {})) {
+            subscriber.begun().join();
+            requests.clear();
+            ConfigSubscribeResponse.Builder turnover = ConfigSubscribeResponse.newBuilder()
+                    .addChanges(change("g/n", 2, true))
+                    .addChanges(change("g/n", 3, false));
+            for (int i = 0; i < 1_000; i++) {
+                turnover.addChanges(change("g/preview" + i, 1, false)).addChanges(change("g/preview" + i, 2, true));
+            }
+            StreamObserver<ConfigSubscribeResponse> stream = open.take();
+            stream.onNext(turnover.build());
+            stream.onCompleted();
+
+            assertThat(requests.take().getKnownList())
+                    .map(known -> known.getKey().getName())
+                    .hasSize(1 + RecentDeletions.MAX_ENTRIES)
+                    .contains("n", "preview999");
+        } finally {
+            member.shutdownNow();
+        }
+    }
+
+    private static ConfigChange change(String name, long version, boolean deleted) {
+        return ConfigChange.newBuilder()
+                .setEntry(ConfigEntry.newBuilder()
+                        .setKey(ConfigName.of(name).toKey())
+                        .setVersion(version)
+                        .setDeleted(deleted))
+                .build();
     }
 
     /** A fake service that rejects every subscription. */
