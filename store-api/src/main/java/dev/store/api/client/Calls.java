@@ -76,16 +76,20 @@ public final class Calls {
      * @return a handle that cancels the action
      */
     public Runnable after(Duration delay, Runnable action) {
-        return scope.context.timer().after(delay.toNanos(), action)::cancel;
+        return timer().after(delay.toNanos(), action)::cancel;
+    }
+
+    Timer timer() {
+        return scope.context.timer();
     }
 
     /**
-     * Returns an object that is shared within one client and namespace, and creates it on first use.
+     * Returns an object that is shared by all views of one client, and creates it on first use.
      *
      * @param type the key under which the object is stored
      */
     public <T> T shared(Class<T> type, Function<Calls, T> make) {
-        return type.cast(scope.context.part(type.getName() + " " + scope.namespace(), () -> make.apply(this)));
+        return type.cast(scope.context.part(type.getName(), () -> make.apply(this)));
     }
 
     /** The highest revision that this client has seen in any response or stream; 0 before the first. */

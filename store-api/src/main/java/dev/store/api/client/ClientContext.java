@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class ClientContext {
     private static final long MIN_TIMEOUT_NANOS = 10_000_000L;
 
+    /** Further namespaces share one tracker. Revisions count for the whole cluster, so their reads stay monotonic. */
+    static final int MAX_TRACKED_NAMESPACES = 1_000;
+
     private final Endpoints endpoints;
     private final WriteRouter writeRouter;
     private final boolean failFast;
@@ -26,6 +29,7 @@ final class ClientContext {
     private final Timer timer = new Timer();
     private final OpenCaches caches = new OpenCaches();
     private final Map<String, RevisionTracker> sessions = new ConcurrentHashMap<>();
+    private final RevisionTracker otherNamespaces = new RevisionTracker();
     private volatile @Nullable OperationSequencer operations;
     private @Nullable Executor workers;
     private volatile @Nullable WatchStreams watches;
@@ -108,9 +112,12 @@ final class ClientContext {
         if (known != null) {
             return known;
         }
-        RevisionTracker fresh = new RevisionTracker();
-        RevisionTracker other = sessions.putIfAbsent(namespace, fresh);
-        return other != null ? other : fresh;
+        synchronized (otherNamespaces) {
+            if (sessions.size() < MAX_TRACKED_NAMESPACES) {
+                sessions.putIfAbsent(namespace, new RevisionTracker());
+            }
+            return sessions.getOrDefault(namespace, otherNamespaces);
+        }
     }
 
     /** Returns a shared component of a higher-level client, and creates it on first use. */

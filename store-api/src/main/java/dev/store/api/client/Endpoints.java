@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The {@link Rebalancer} brings the client back.
  */
 final class Endpoints {
+    /** How many endpoints outside the list keep their channels. A cluster has far fewer members. */
+    static final int MAX_OTHERS = 256;
+
     private final ChannelFactory channelFactory;
     private final boolean shuffled;
     private final List<Endpoint> others = new ArrayList<>(0);
@@ -135,13 +138,21 @@ final class Endpoints {
                 return endpoint;
             }
         }
-        for (Endpoint endpoint : others) {
-            if (endpoint.address().equals(address)) {
-                return endpoint;
+        Endpoint endpoint = null;
+        for (Endpoint other : others) {
+            if (other.address().equals(address)) {
+                endpoint = other;
             }
         }
-        Endpoint endpoint = new Endpoint(address, channelFactory);
+        if (endpoint == null) {
+            endpoint = new Endpoint(address, channelFactory);
+        }
+        // The least recently used endpoint comes first.
+        others.remove(endpoint);
         others.add(endpoint);
+        if (others.size() > MAX_OTHERS) {
+            others.remove(0).close();
+        }
         if (closed) {
             endpoint.close();
         }

@@ -47,6 +47,11 @@ final class Timer {
         return running;
     }
 
+    /** The number of pending tasks, for tests. */
+    int size() {
+        return waiting.size();
+    }
+
     void close() {
         List<Task> left;
         synchronized (this) {

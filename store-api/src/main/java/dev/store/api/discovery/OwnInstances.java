@@ -1,6 +1,8 @@
 package dev.store.api.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Calls;
+import dev.store.api.internal.WeakValues;
 import dev.store.api.v1.InstanceRef;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,14 +15,33 @@ import org.jspecify.annotations.Nullable;
  * The instances that this client has registered in one namespace, with the latest registration of each. Thread-safe.
  */
 final class OwnInstances {
-    private final String registration = UUID.randomUUID().toString();
-    private final Map<InstanceRef, RegisteredInstance> byName = new HashMap<>();
-    private final Map<InstanceRef, RegisteredInstance> unwanted = new HashMap<>();
-    private final KeyedSerializer<InstanceRef> serializer = new KeyedSerializer<>();
-    private final HeartbeatSender heartbeats;
+    private final Calls calls;
+    private final Shared shared;
+
+    private record Key(String namespace, InstanceRef name) {}
+
+    /** The state of all namespaces of a client. It holds nothing for a namespace without instances. */
+    private static final class Shared {
+        final String registration = UUID.randomUUID().toString();
+        final KeyedSerializer<Key> serializer = new KeyedSerializer<>();
+
+        /** By namespace. The client's timer refers to each sender that has instances. */
+        final WeakValues<String, HeartbeatSender> senders = new WeakValues<>();
+
+        @GuardedBy("this")
+        final Map<Key, RegisteredInstance> byName = new HashMap<>();
+
+        @GuardedBy("this")
+        final Map<Key, RegisteredInstance> unwanted = new HashMap<>();
+    }
 
     OwnInstances(Calls calls) {
-        this.heartbeats = new HeartbeatSender(calls);
+        this.calls = calls;
+        this.shared = calls.shared(Shared.class, first -> new Shared());
+    }
+
+    private Key key(InstanceRef name) {
+        return new Key(calls.namespace(), name);
     }
 
     /**
@@ -28,37 +49,40 @@ final class OwnInstances {
      * name.
      */
     String registration() {
-        return registration;
+        return shared.registration;
     }
 
     HeartbeatSender heartbeats() {
-        return heartbeats;
+        return shared.senders.get(calls.namespace(), () -> new HeartbeatSender(calls));
     }
 
     /** Runs a register or deregister call after the earlier calls for the same instance have finished. */
     <T> CompletableFuture<T> serialized(InstanceRef name, Supplier<CompletableFuture<T>> call) {
-        return serializer.submit(name, call);
+        return shared.serializer.submit(key(name), call);
     }
 
     /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */
     void take(RegisteredInstance registered, long sentNanos) {
         RegisteredInstance before;
-        synchronized (this) {
-            before = byName.put(registered.name(), registered);
-            unwanted.remove(registered.name());
+        synchronized (shared) {
+            before = shared.byName.put(key(registered.name()), registered);
+            shared.unwanted.remove(key(registered.name()));
         }
         if (before != null) {
             registered.inheritReports(before);
-            heartbeats.remove(before);
+            heartbeats().remove(before);
         }
         if (registered.ephemeral()) {
-            heartbeats.add(registered, sentNanos);
+            heartbeats().add(registered, sentNanos);
         }
     }
 
     /** The instance with this name; null if this client has not registered it, or no longer maintains it. */
-    synchronized @Nullable RegisteredInstance find(InstanceRef name) {
-        return byName.get(name);
+    @Nullable
+    RegisteredInstance find(InstanceRef name) {
+        synchronized (shared) {
+            return shared.byName.get(key(name));
+        }
     }
 
     boolean has(RegisteredInstance registered) {
@@ -66,23 +90,29 @@ final class OwnInstances {
     }
 
     /** Marks a registration for rollback, until its name is registered again. */
-    synchronized void markUnwanted(RegisteredInstance registered) {
-        unwanted.put(registered.name(), registered);
+    void markUnwanted(RegisteredInstance registered) {
+        synchronized (shared) {
+            shared.unwanted.put(key(registered.name()), registered);
+        }
     }
 
-    synchronized boolean isUnwanted(RegisteredInstance registered) {
-        return unwanted.get(registered.name()) == registered;
+    boolean isUnwanted(RegisteredInstance registered) {
+        synchronized (shared) {
+            return shared.unwanted.get(key(registered.name())) == registered;
+        }
     }
 
-    synchronized void rolledBack(RegisteredInstance registered) {
-        unwanted.remove(registered.name(), registered);
+    void rolledBack(RegisteredInstance registered) {
+        synchronized (shared) {
+            shared.unwanted.remove(key(registered.name()), registered);
+        }
     }
 
     /** Stops maintaining an instance, unless a newer registration has replaced it. */
     void remove(RegisteredInstance registered) {
-        synchronized (this) {
-            byName.remove(registered.name(), registered);
+        synchronized (shared) {
+            shared.byName.remove(key(registered.name()), registered);
         }
-        heartbeats.remove(registered);
+        heartbeats().remove(registered);
     }
 }

@@ -124,7 +124,7 @@ public final class ServicesClient {
     }
 
     OwnInstances own() {
-        return calls.shared(OwnInstances.class, OwnInstances::new);
+        return new OwnInstances(calls);
     }
 
     /** Runs something later, unless the client is closed by then. */

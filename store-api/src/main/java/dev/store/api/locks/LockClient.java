@@ -7,6 +7,7 @@ import dev.store.api.client.LeaseClient;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.internal.WeakValues;
 import dev.store.api.v1.DescribeLockRequest;
 import dev.store.api.v1.DescribeLockResponse;
 import dev.store.api.v1.LocksGrpc;
@@ -15,11 +16,9 @@ import dev.store.api.v1.VerifyLockResponse;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -41,7 +40,7 @@ public final class LockClient {
     private final LeaseClient leaseClient;
     private final Calls calls;
     private final QueueEntries queueEntries;
-    private final Map<Duration, SharedLease> leases = new ConcurrentHashMap<>();
+    private final WeakValues<Duration, SharedLease> leases = new WeakValues<>();
 
     /** Use {@link StoreClient#locks}. */
     @Internal
@@ -82,7 +81,7 @@ public final class LockClient {
     }
 
     private SharedLease lease(Duration ttl) {
-        return leases.computeIfAbsent(ttl, same -> new SharedLease(leaseClient, calls, same));
+        return leases.get(ttl, () -> new SharedLease(leaseClient, calls, ttl));
     }
 
     /**

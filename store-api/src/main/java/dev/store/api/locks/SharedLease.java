@@ -1,5 +1,6 @@
 package dev.store.api.locks;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
 import dev.store.api.client.Lease;
@@ -33,6 +34,10 @@ final class SharedLease {
     private int users;
     private long uses;
 
+    /** Cancels the task that ends the unused lease. Otherwise each release would leave a task for a whole TTL. */
+    @GuardedBy("this")
+    private Runnable cancelEnd = () -> {};
+
     SharedLease(LeaseClient leases, Calls calls, Duration ttl) {
         this.leases = leases;
         this.calls = calls;
@@ -54,6 +59,7 @@ final class SharedLease {
     synchronized CompletableFuture<Lease> use() {
         users++;
         uses++;
+        cancelEnd.run();
         CompletableFuture<Lease> present = lease;
         if (present == null || present.isCompletedExceptionally() || isLost(present)) {
             losses.clear();
@@ -80,7 +86,7 @@ final class SharedLease {
         users--;
         long seen = uses;
         if (users == 0) {
-            var unused = calls.after(ttl, () -> endIfUnused(seen));
+            cancelEnd = calls.after(ttl, () -> endIfUnused(seen));
         }
     }
 

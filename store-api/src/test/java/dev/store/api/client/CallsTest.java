@@ -45,6 +45,19 @@ class CallsTest {
     }
 
     @Test
+    void namespacesBeyondTheLimitShareATrackerThatNeverGoesBack() {
+        try (StoreClient client = StoreClient.connect("127.0.0.1:1")) {
+            int last = 2 * ClientContext.MAX_TRACKED_NAMESPACES;
+            for (int i = 1; i <= last; i++) {
+                client.namespace("n" + i).calls().saw(i);
+            }
+
+            assertThat(client.namespace("n1").calls().seen()).isEqualTo(1);
+            assertThat(client.namespace("n" + (last - 1)).calls().seen()).isEqualTo(last);
+        }
+    }
+
+    @Test
     void aStreamThatTriesMembersInTurnAlsoReachesAFullOne() {
         ChannelFactory channels =
                 new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ResponseHeader;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,21 @@ class EndpointsTest {
         }
 
         assertThat(endpoints.pick(null)).isNotSameAs(dead).isSameAs(endpoints.pick(null));
+        endpoints.close();
+    }
+
+    @Test
+    void theChannelsOfFormerMembersAreClosedInTheEnd() {
+        Endpoints endpoints = endpoints(false);
+        ManagedChannel current = endpoints.at("127.0.0.1:4").channel();
+        ManagedChannel former = endpoints.at("127.0.0.1:5").channel();
+        for (int i = 0; i < Endpoints.MAX_OTHERS; i++) {
+            endpoints.at("127.0.0.1:4");
+            endpoints.at("127.0.0.1:" + (6 + i));
+        }
+
+        assertThat(former.isShutdown()).isTrue();
+        assertThat(current.isShutdown()).isFalse();
         endpoints.close();
     }
 }

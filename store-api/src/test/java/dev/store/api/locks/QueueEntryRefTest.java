@@ -3,6 +3,7 @@ package dev.store.api.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.Lease;
+import dev.store.api.client.PendingTasks;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -127,5 +128,15 @@ class QueueEntryRefTest {
         assertThat(place.join().leave()).failsWithin(Duration.ofSeconds(10));
 
         assertThat(requested).containsExactly(0L, 7L);
+    }
+
+    @Test
+    void releasesLeaveNoTimerTasksBehind() {
+        for (int i = 0; i < 1_000; i++) {
+            shared.release();
+            assertThat(shared.use().join()).isSameAs(lease);
+        }
+
+        assertThat(PendingTasks.of(store)).isLessThan(10);
     }
 }
