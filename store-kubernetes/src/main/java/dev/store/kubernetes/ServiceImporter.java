@@ -106,6 +106,14 @@ final class ServiceImporter implements Reconciler {
                 problems);
         if (!obsolete.isEmpty() && (!sources.isEmpty() || context.mayRemove(problems))) {
             writeAll(obsolete, this::deregister, problems);
+            if (desired.isEmpty()
+                    && obsolete.size() == current.getInstancesCount()
+                    && current.getPolicy()
+                            .equals(ServicePolicy.newBuilder()
+                                    .setProtectPercent(0)
+                                    .build())) {
+                writeAll(List.of(name), this::clearPolicy, problems);
+            }
         }
     }
 
@@ -172,6 +180,12 @@ final class ServiceImporter implements Reconciler {
         return !service.getPolicy().hasProtectPercent()
                 && service.getInstancesList().stream()
                         .allMatch(state -> state.getInstance().containsMetadata(Ownership.CLUSTER_METADATA));
+    }
+
+    /** A service with a policy would never expire. */
+    private CompletableFuture<?> clearPolicy(String name) {
+        return context.writes()
+                .toStore("clear the policy of " + name, () -> context.store().clearPolicy(name));
     }
 
     private CompletableFuture<?> disableProtection(String name, ServicePolicy policy) {

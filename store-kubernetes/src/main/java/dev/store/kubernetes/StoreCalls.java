@@ -138,6 +138,12 @@ final class StoreCalls {
         return calls.once(DiscoveryGrpc.getSetPolicyMethod(), request.build(), SetPolicyResponse::getHeader);
     }
 
+    CompletableFuture<?> clearPolicy(String service) {
+        var request =
+                SetPolicyRequest.newBuilder().setNamespace(calls.namespace()).setService(service);
+        return calls.once(DiscoveryGrpc.getSetPolicyMethod(), request.build(), SetPolicyResponse::getHeader);
+    }
+
     CompletableFuture<ConfigPublishResponse> publish(List<ConfigDraft> drafts, boolean validateOnly) {
         var request = ConfigPublishRequest.newBuilder()
                 .setNamespace(calls.namespace())

@@ -10,6 +10,7 @@ import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ObservedDenials;
 import dev.store.server.core.concurrent.NodeThreads;
+import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.grpc.ReadinessInterceptor;
@@ -275,6 +276,11 @@ public final class StoreServer implements AutoCloseable {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
         return new WarmUp(context, own, calls);
+    }
+
+    /** The clock by which unused data expires. Tests advance it. */
+    public RetentionClock retentionClock() {
+        return threads.retentionClock();
     }
 
     /** The node's replica. */

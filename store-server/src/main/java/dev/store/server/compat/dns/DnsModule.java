@@ -10,6 +10,7 @@ import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class DnsModule implements ServerModule {
         }
         DnsNameLookup names = new DnsNameLookup(
                 services, () -> DnsMembers.asService(context.replica().info().members()), thread, System::nanoTime);
+        context.threads().every(Duration.ofSeconds(10), "dns indexes", names::dropOutdated);
         DnsZone zone = new DnsZone(
                 names, hosts, context.authorizer(), () -> context.records().reached() >= 0, settings.ttl());
         DnsResponder responder = new DnsResponder(zone, metrics);

@@ -1,5 +1,6 @@
 package dev.store.server.compat.dns;
 
+import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
@@ -61,9 +62,7 @@ final class DnsNameLookup {
         if (own != null) {
             return own.state();
         }
-        List<InstanceState> instances = services.onHost(namespace, name).stream()
-                .map(ResolvedInstance::state)
-                .toList();
+        List<InstanceState> instances = Lists.transform(services.onHost(namespace, name), ResolvedInstance::state);
         if (instances.isEmpty() && namespace.equals(QueryName.DEFAULT)) {
             instances = members.get().instances().stream()
                     .filter(member -> member.getInstance().getNode().equalsIgnoreCase(name))
@@ -78,7 +77,6 @@ final class DnsNameLookup {
     CompletableFuture<NameIndex> index(String namespace) {
         if (!namespace.equals(QueryName.DEFAULT) && !services.namespaces().contains(namespace)) {
             // Otherwise every invented namespace would take memory.
-            indexes.remove(namespace);
             return CompletableFuture.completedFuture(NameIndex.EMPTY);
         }
         return indexes.compute(namespace, (name, known) -> {
@@ -88,6 +86,12 @@ final class DnsNameLookup {
                             : new Cached(CompletableFuture.supplyAsync(() -> build(name), indexer), now);
                 })
                 .index;
+    }
+
+    /** Drops the indexes that no query can use any longer. */
+    void dropOutdated() {
+        long now = nanos.getAsLong();
+        indexes.values().removeIf(known -> known.index.isDone() && now - known.createdAtNanos >= MAX_AGE_NANOS);
     }
 
     private NameIndex build(String namespace) {

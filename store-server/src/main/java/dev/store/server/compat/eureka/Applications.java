@@ -50,7 +50,7 @@ final class Applications {
 
     /** The names of all applications. */
     Set<String> names() {
-        return services.names(NAMESPACE).stream()
+        return services.populated(NAMESPACE).stream()
                 .map(EurekaInstance::application)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

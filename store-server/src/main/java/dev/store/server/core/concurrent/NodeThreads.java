@@ -40,6 +40,8 @@ public final class NodeThreads implements AutoCloseable {
 
     private final ExecutorService background = Executors.newSingleThreadExecutor(factory("store-background"));
 
+    private final RetentionClock retentionClock = new RetentionClock();
+
     public NodeThreads() {
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -78,6 +80,10 @@ public final class NodeThreads implements AutoCloseable {
     /** Schedules delayed tasks, which must not block. */
     public ScheduledExecutorService timer() {
         return timer;
+    }
+
+    public RetentionClock retentionClock() {
+        return retentionClock;
     }
 
     /** Runs a job periodically. A failure is logged, and the job stays scheduled. */

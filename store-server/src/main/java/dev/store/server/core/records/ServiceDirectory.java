@@ -21,10 +21,25 @@ public interface ServiceDirectory {
     /** The names of the services in a namespace. The set may change during iteration. */
     NavigableSet<String> names(String namespace);
 
+    /** The sorted names of the services that have instances. The set may change during iteration. */
+    default Set<String> populated(String namespace) {
+        return names(namespace);
+    }
+
+    /** The revision of the last change to any service or node of a namespace, or of the view's load if that is later. */
+    default long revision(String namespace) {
+        return 0;
+    }
+
+    /** A revision after which no unknown service has changed. It stands in for the revision of a deleted service. */
+    default long absentRevision(String namespace) {
+        return 0;
+    }
+
     /** The names of the namespaces that have services. */
     Set<String> namespaces();
 
-    /** The records of the nodes of a namespace, as the instances of a service; null if there has never been one. */
+    /** The records of the nodes of a namespace, as the instances of a service; null if that service is unknown. */
     default @Nullable ResolvedService nodes(String namespace) {
         return null;
     }

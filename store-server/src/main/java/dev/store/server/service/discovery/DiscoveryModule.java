@@ -8,6 +8,7 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
+import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
@@ -22,7 +23,7 @@ import dev.store.server.service.discovery.check.AliasChecks;
 import dev.store.server.service.discovery.check.CheckProber;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.InstanceReaper;
-import dev.store.server.service.discovery.registry.OverrideExpiry;
+import dev.store.server.service.discovery.registry.LeftoverExpiry;
 import dev.store.server.service.discovery.registry.RegistryWriter;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.ActiveCheckValidator;
@@ -110,14 +111,16 @@ public final class DiscoveryModule implements ServerModule {
 
     private void startJobs(ServerContext context, ServiceRegistry registry) {
         NodeThreads threads = context.threads();
-        InstanceReaper reaper = new InstanceReaper(context.replica(), registry, System::nanoTime);
+        RetentionClock clock = threads.retentionClock();
+        InstanceReaper reaper = new InstanceReaper(context.replica(), registry, clock::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
         context.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
-        context.everyOnLeader(
-                Duration.ofMinutes(1), "overrides", () -> OverrideExpiry.due(view, System.currentTimeMillis())
-                        .forEach(command -> {
-                            var unused = context.records().commit(command);
-                        }));
+        for (LeftoverExpiry expiry : LeftoverExpiry.of(view)) {
+            threads.every(
+                    Duration.ofSeconds(1),
+                    "leftovers",
+                    () -> expiry.run(context.replica().info(), context.records(), clock.nanoTime()));
+        }
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         threads.every(Duration.ofSeconds(1), "instance cache", () -> view.trimCache(System.nanoTime()));
         ChecksSettings checks = context.settings().checks();

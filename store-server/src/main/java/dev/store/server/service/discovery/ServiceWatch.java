@@ -42,6 +42,8 @@ final class ServiceWatch extends Subscription {
         }
     }
 
+    private static final int MAX_CHANGED = 1_000;
+
     private final ServiceWatches watches;
     private final WatchScope wanted;
     private final Runnable releaseQuota;
@@ -125,6 +127,11 @@ final class ServiceWatch extends Subscription {
     void changed(String service) {
         if (wanted.covers(service)) {
             changed.add(service);
+            if (changed.size() > MAX_CHANGED) {
+                // Names come and go, so a watcher that does not read would collect them without bound.
+                changed.clear();
+                allChanged = true;
+            }
             subscriber().wake();
         }
     }

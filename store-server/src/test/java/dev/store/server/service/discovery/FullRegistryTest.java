@@ -3,7 +3,6 @@ package dev.store.server.service.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,22 +20,7 @@ class FullRegistryTest {
 
     @Test
     void aMemberRefusesInstancesThatItHasNoMemoryForAndStartsAgain() throws IOException, InterruptedException {
-        Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + FullRegistry.HEAP_MEBIBYTES + "m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-Dtest.fork=" + Integer.getInteger("test.fork", 1),
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        FullRegistry.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertThat(program.waitFor()).as(output).isZero();
+        String output = SmallHeap.run(FullRegistry.HEAP_MEBIBYTES, FullRegistry.class, directory);
         assertThat(output).containsPattern("taken: \\d{3,}");
     }
 }

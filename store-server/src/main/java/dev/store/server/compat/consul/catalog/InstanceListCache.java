@@ -71,11 +71,11 @@ final class InstanceListCache {
         };
     }
 
-    /** Serializes a response now, and caches it unless it is too large or the service does not exist. */
+    /** Serializes a response now, and caches it unless it is too large or the service has no instances. */
     CompletableFuture<ConsulResponse> serializeAndCache(
             ConsulRequest request, CacheKey cacheKey, ServiceReads.Result found, ConsulResponse response) {
         return response.serialized(request.context(), false).thenApply(written -> {
-            if (found.index() != 0 && written.bytes().length() <= MAX_LIST_BYTES) {
+            if (!found.instances().isEmpty() && written.bytes().length() <= MAX_LIST_BYTES) {
                 put(cacheKey, new CachedList(found.index(), written.bytes()));
             }
             return written;

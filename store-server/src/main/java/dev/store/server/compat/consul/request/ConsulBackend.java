@@ -69,6 +69,7 @@ public final class ConsulBackend {
     private final ServerContext context;
     private final ServiceDirectory services;
     private final FeatureLevelCheck level;
+    private final CatalogChanges changes;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
     public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services) {
@@ -76,6 +77,12 @@ public final class ConsulBackend {
         this.context = context;
         this.services = services;
         this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY);
+        this.changes = new CatalogChanges(services, context.threads().watches());
+        services.addListener(changes);
+    }
+
+    CatalogChanges changes() {
+        return changes;
     }
 
     public AdapterCalls calls() {

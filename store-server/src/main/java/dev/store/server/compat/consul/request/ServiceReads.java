@@ -6,6 +6,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResolveRequest;
+import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
@@ -52,6 +53,10 @@ public final class ServiceReads {
         /** The index for the response. It is not lower than the client's, unless the cluster has not reached that. */
         public long index(long known) {
             return Math.max(index, known <= revision ? known : 0);
+        }
+
+        Result notBefore(long change) {
+            return new Result(instances, nodes, Math.max(index, change), Math.max(revision, change));
         }
 
         public long estimatedBytes() {
@@ -107,7 +112,7 @@ public final class ServiceReads {
                                 null);
                 all = service.equalsIgnoreCase(ConsulBackend.MEMBERS) ? withMembers(request, all) : all;
                 LargeHttpResponses.need(request.context(), all.estimatedBytes());
-                return all;
+                return all.notBefore(found.index);
             });
         });
     }
@@ -139,9 +144,20 @@ public final class ServiceReads {
                     return new Result(
                             response.getInstancesList(),
                             List.of(),
-                            response.getLastChangeRevision(),
+                            index(request, response),
                             response.getHeader().getRevision());
                 });
+    }
+
+    /** The index of a service does not fall when the service expires. */
+    private static long index(ConsulRequest request, ResolveResponse response) {
+        return response.getKnown()
+                ? response.getLastChangeRevision()
+                : Math.min(absentRevision(request), response.getHeader().getRevision());
+    }
+
+    private static long absentRevision(ConsulRequest request) {
+        return request.backend().services().absentRevision(ConsulBackend.namespace(request));
     }
 
     /** Reads only the revision of a service's last change, without its instances. */
@@ -156,7 +172,7 @@ public final class ServiceReads {
                 .thenApply(response -> new Result(
                         List.of(),
                         List.of(),
-                        response.getLastChangeRevision(),
+                        index(request, response),
                         response.getHeader().getRevision()));
     }
 
@@ -186,11 +202,13 @@ public final class ServiceReads {
                         request.context(),
                         () -> CompletableFuture.supplyAsync(
                                 () -> {
+                                    long index = backend.services().revision(namespace);
                                     Result services = backend.find(
-                                            namespace,
-                                            revision,
-                                            backend.services().names(namespace),
-                                            wanted == null ? null : wanted.and(withinLimit(request, namespace)));
+                                                    namespace,
+                                                    revision,
+                                                    backend.services().populated(namespace),
+                                                    wanted == null ? null : wanted.and(withinLimit(request, namespace)))
+                                            .notBefore(index);
                                     Result found = wanted == null ? withMembers(request, services) : services;
                                     LargeHttpResponses.need(request.context(), found.estimatedBytes());
                                     return found;
@@ -228,36 +246,62 @@ public final class ServiceReads {
             // If the caller cannot be identified, the first watch reports that.
             var unused = request.backend().permissions(request).thenAccept(permissions -> others.stream()
                     .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
-                    .forEach(name -> changes(request, name).start(index, changed)));
+                    .forEach(name -> changes(request, name, false).start(index, changed)));
         };
     }
 
     /** Waits for a change of one service, which need not exist. */
     public static BlockingQueries.Watch changes(ConsulRequest request, String service) {
-        if (!ServiceDefinitionTranslator.isName(service)) {
-            return (index, changed) -> {};
-        }
-        return changes(request, WatchServicesRequest.newBuilder().setService(service));
+        return changes(request, service, true);
     }
 
     /** Waits for a change of any service or node. */
     public static BlockingQueries.Watch changes(ConsulRequest request) {
-        return changes(request, WatchServicesRequest.newBuilder().setNames(true).setNodes(true));
+        return (index, changed) -> {
+            var unused = request.backend().requireAllServices(request).whenComplete((permissions, failure) -> {
+                if (failure != null) {
+                    changed.completeExceptionally(failure);
+                    return;
+                }
+                // Like every watch, this one counts against the quota, and fails when the member loses its leader.
+                changes(request, ConsulBackend.MEMBERS, false).start(index, changed);
+                request.backend()
+                        .changes()
+                        .await(
+                                permissions.namespace(),
+                                index,
+                                changed,
+                                request.context().eventLoop());
+            });
+        };
     }
 
-    private static BlockingQueries.Watch changes(ConsulRequest request, WatchServicesRequest.Builder storeRequest) {
-        return (index, changed) ->
-                watch(request, storeRequest.setNamespace(request.namespace()).build(), changed, message -> {
-                    for (ServiceSummary service : message.getServicesList()) {
-                        if (service.getLastChangeRevision() > index) {
-                            changed.complete(service.getLastChangeRevision());
-                        }
-                    }
-                    if (message.getServicesRemovedCount() > 0) {
-                        changed.complete(message.getRevision());
-                    }
-                    return changed.isDone();
-                });
+    /** @param mayHaveExpired whether an unknown service counts as changed if it can have been deleted after the index */
+    private static BlockingQueries.Watch changes(ConsulRequest request, String name, boolean mayHaveExpired) {
+        if (!ServiceDefinitionTranslator.isName(name)) {
+            return (index, changed) -> {};
+        }
+        WatchServicesRequest storeRequest = WatchServicesRequest.newBuilder()
+                .setNamespace(request.namespace())
+                .setService(name)
+                .build();
+        return (index, changed) -> watch(request, storeRequest, changed, message -> {
+            if (mayHaveExpired
+                    && message.getComplete()
+                    && absentRevision(request) > index
+                    && request.backend().services().service(ConsulBackend.namespace(request), name) == null) {
+                changed.complete(absentRevision(request));
+            }
+            for (ServiceSummary service : message.getServicesList()) {
+                if (service.getLastChangeRevision() > index) {
+                    changed.complete(service.getLastChangeRevision());
+                }
+            }
+            if (message.getServicesRemovedCount() > 0) {
+                changed.complete(message.getRevision());
+            }
+            return changed.isDone();
+        });
     }
 
     /** Watches services until the future completes. */

@@ -255,7 +255,7 @@ public final class LiveInstance {
         return (flags & NEVER_HEALTHY) != 0;
     }
 
-    boolean draining() {
+    public boolean draining() {
         return (flags & DRAINING) != 0;
     }
 
@@ -269,7 +269,7 @@ public final class LiveInstance {
     }
 
     /** Whether it has checks other than its heartbeat. */
-    boolean hasChecks() {
+    public boolean hasChecks() {
         return (flags & HAS_CHECKS) != 0;
     }
 

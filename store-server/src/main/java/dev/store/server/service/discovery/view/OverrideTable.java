@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The operators' settings of instances, including removed instances. Only the view thread writes it. */
 public final class OverrideTable {
     private static final int ROW_BYTES = 400;
-    private static final Row ABSENT = new Row(OverrideRecord.getDefaultInstance(), 0, 0);
+    private static final Row ABSENT = new Row(OverrideRecord.getDefaultInstance(), 0);
 
     private final Map<Key, Row> rows = new ConcurrentHashMap<>();
     private long sizeBytes;
@@ -22,7 +22,7 @@ public final class OverrideTable {
     public record Key(String namespace, InstanceKey instance) {}
 
     /** A stored record; its revision is 0 if it does not exist. */
-    public record Row(OverrideRecord value, long revision, long modifiedAtMs) {}
+    public record Row(OverrideRecord value, long revision) {}
 
     public Row get(String namespace, InstanceKey instance) {
         return rows.getOrDefault(new Key(namespace, instance), ABSENT);
@@ -40,9 +40,7 @@ public final class OverrideTable {
     void apply(String namespace, ByteString recordKey, @Nullable KeyRecord record) {
         Key key = new Key(namespace, InstanceKey.of(recordKey));
         try {
-            Row row = record == null
-                    ? null
-                    : new Row(OverrideRecord.parseFrom(record.value()), record.modRevision(), record.modifiedAtMs());
+            Row row = record == null ? null : new Row(OverrideRecord.parseFrom(record.value()), record.modRevision());
             Row before = row == null ? rows.remove(key) : rows.put(key, row);
             sizeBytes += sizeBytes(recordKey, row) - sizeBytes(recordKey, before);
         } catch (InvalidProtocolBufferException e) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The mutable records of one service and its instances. Used only by the view thread. */
 final class ServiceRecords {
     /** This object, its snapshot with the summary, and their entries in the view's maps. */
-    private static final int SIZE_BYTES = 512;
+    private static final int SIZE_BYTES = 568;
 
     private static final LiveInstance[] NO_INSTANCES = {};
 
@@ -41,6 +41,7 @@ final class ServiceRecords {
     private LiveInstance[] beforeReload;
 
     private @Nullable ServiceRecord service;
+    private long serviceRevision;
 
     /** The revision and the time of the newest record. Unlike a clock, that time is the same on all members. */
     private long writtenRevision;
@@ -65,9 +66,21 @@ final class ServiceRecords {
         return name;
     }
 
-    /** Estimates the heap usage. Changes of instances count from the next snapshot. */
+    /** Whether the service has neither an instance nor a policy. */
+    boolean isUnused() {
+        return instances.length == 0 && (service == null || !service.hasPolicy());
+    }
+
+    long serviceRevision() {
+        return serviceRevision;
+    }
+
+    /**
+     * Estimates the heap usage. Changes of instances count from the next snapshot. Unused services must not keep live ones out, and
+     * are limited by their number instead.
+     */
     long sizeBytes() {
-        return service == null && instances.length == 0 ? 0 : SIZE_BYTES + instanceBytes + name.length();
+        return isUnused() ? 0 : SIZE_BYTES + instanceBytes + name.length();
     }
 
     /** The memory of the instances that the last snapshot has replaced or removed. */
@@ -84,6 +97,7 @@ final class ServiceRecords {
         try {
             if (kind == RecordKind.SERVICE) {
                 service = current == null ? null : ServiceRecord.parseFrom(current.value());
+                serviceRevision = revision;
                 return;
             }
             InstanceKey instance = InstanceKey.of(key);

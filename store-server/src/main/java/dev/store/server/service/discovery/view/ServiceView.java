@@ -22,9 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,10 @@ public final class ServiceView implements RecordView {
     private final ServiceHistory history =
             new ServiceHistory(Runtime.getRuntime().maxMemory() / 64);
     private long heldBytes;
+
+    /** No namespace that the view does not have has changed after this revision. */
+    private volatile long absentRevision;
+
     private volatile OverrideTable overrides = new OverrideTable();
     private OverrideTable loadingOverrides = overrides;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
@@ -63,6 +69,37 @@ public final class ServiceView implements RecordView {
         private final ConcurrentSkipListMap<String, ServiceSnapshot> services = new ConcurrentSkipListMap<>();
         private final InstanceIndex index = new InstanceIndex();
         private volatile @Nullable ServiceSnapshot nodes;
+
+        /** The names of the services that have instances. */
+        private final NavigableSet<String> populated = new ConcurrentSkipListSet<>();
+
+        /** The revision of the record of each unused service. */
+        private final Map<String, Long> unused = new ConcurrentHashMap<>();
+
+        /** No service that the view does not have has changed after this revision. */
+        private volatile long absentRevision;
+
+        /** The last change of any service. It is set after the snapshots, so a reader that reads it first misses no change. */
+        private volatile long revision;
+
+        Published(long revision) {
+            this.absentRevision = revision;
+            this.revision = revision;
+        }
+
+        void trackUse(ServiceRecords service) {
+            ServiceSnapshot snapshot = get(service.name());
+            if (snapshot != null && service.isUnused()) {
+                unused.put(service.name(), service.serviceRevision());
+            } else {
+                unused.remove(service.name());
+            }
+            if (snapshot == null || snapshot.instances().isEmpty()) {
+                populated.remove(service.name());
+            } else if (!service.name().equals(Instances.NODES)) {
+                populated.add(service.name());
+            }
+        }
 
         @Nullable
         ServiceSnapshot get(String name) {
@@ -114,6 +151,30 @@ public final class ServiceView implements RecordView {
     public NavigableMap<String, ServiceSnapshot> services(String namespace) {
         Published visible = published.get(namespace);
         return visible == null ? new ConcurrentSkipListMap<>() : visible.services;
+    }
+
+    /** A live view of the sorted names of the services that have instances. */
+    Set<String> populated(String namespace) {
+        Published visible = published.get(namespace);
+        return visible == null ? Set.of() : visible.populated;
+    }
+
+    /** A live view of the services with neither an instance nor a policy, each with the revision of its record. */
+    public Map<String, Long> unused(String namespace) {
+        Published visible = published.get(namespace);
+        return visible == null ? Map.of() : visible.unused;
+    }
+
+    /** See {@link ServiceDirectory#revision}. */
+    long revision(String namespace) {
+        Published visible = published.get(namespace);
+        return visible == null ? absentRevision : visible.revision;
+    }
+
+    /** See {@link ServiceDirectory#absentRevision}. */
+    long absentRevision(String namespace) {
+        Published visible = published.get(namespace);
+        return visible == null ? absentRevision : visible.absentRevision;
     }
 
     /** All services of a namespace, and the records of its nodes. */
@@ -225,7 +286,10 @@ public final class ServiceView implements RecordView {
                         || before.instance().getSerializedSize() + SLACK_BYTES
                                 < put.getValue().size();
             }
-            case SERVICE -> service(namespace, RecordKey.parts(put.getKey(), 1).get(0)) == null;
+            case SERVICE -> {
+                String name = RecordKey.parts(put.getKey(), 1).get(0);
+                yield service(namespace, name) == null || unused(namespace).containsKey(name);
+            }
             default -> false;
         };
     }
@@ -256,7 +320,7 @@ public final class ServiceView implements RecordView {
         heldBytes = 0;
         Map<String, Published> fresh = new ConcurrentHashMap<>();
         records.forEach((namespace, services) -> {
-            Published visible = new Published();
+            Published visible = new Published(revision);
             // Nodes come first, because instances inherit their state.
             services.values().stream()
                     .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
@@ -265,12 +329,14 @@ public final class ServiceView implements RecordView {
                         heldBytes += service.sizeBytes();
                         if (snapshot != null) {
                             visible.set(service.name(), snapshot, Set.of());
+                            visible.trackUse(service);
                             snapshot.instances().forEach(live -> visible.index.replace(null, live));
                         }
                     });
             fresh.put(namespace, visible);
         });
         memory.setHeldBytes(heldBytes + overrides.sizeBytes());
+        absentRevision = revision;
         published = fresh;
         listeners.forEach(ServiceDirectory.ChangeListener::replaced);
     }
@@ -296,7 +362,7 @@ public final class ServiceView implements RecordView {
     }
 
     private void publish(String namespace, List<RecordChange> changes, long revision) {
-        Published visible = published.computeIfAbsent(namespace, key -> new Published());
+        Published visible = published.computeIfAbsent(namespace, key -> new Published(absentRevision));
         // Each changed service, with those of its instances whose definition or node has changed.
         Map<String, Set<InstanceKey>> changed = new LinkedHashMap<>();
         for (RecordChange change : changes) {
@@ -322,6 +388,12 @@ public final class ServiceView implements RecordView {
                 publish(namespace, visible, service, keys, revision);
             }
         });
+        visible.revision = revision;
+        if (visible.services.isEmpty() && visible.nodes == null) {
+            absentRevision = revision;
+            published.remove(namespace);
+            records.remove(namespace);
+        }
         listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
     }
 
@@ -338,9 +410,13 @@ public final class ServiceView implements RecordView {
         if (replaced != null) {
             history.add(namespace, replaced.version(), service == null ? 0 : service.replacedBytes());
         }
-        visible.set(name, snapshot, keys);
         if (snapshot == null) {
+            visible.absentRevision = revision;
             services.remove(name);
+        }
+        visible.set(name, snapshot, keys);
+        if (service != null) {
+            visible.trackUse(service);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery.view;
 
+import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceRef;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
@@ -60,7 +61,7 @@ public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory
     }
 
     private List<ResolvedInstance> find(String namespace, InstanceIndex.By by, String name) {
-        return view.find(namespace, by, name).stream().map(LiveInstance::known).toList();
+        return Lists.transform(view.find(namespace, by, name), LiveInstance::known);
     }
 
     @Override
@@ -71,6 +72,21 @@ public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory
     @Override
     public NavigableSet<String> names(String namespace) {
         return view.services(namespace).navigableKeySet();
+    }
+
+    @Override
+    public Set<String> populated(String namespace) {
+        return view.populated(namespace);
+    }
+
+    @Override
+    public long revision(String namespace) {
+        return view.revision(namespace);
+    }
+
+    @Override
+    public long absentRevision(String namespace) {
+        return view.absentRevision(namespace);
     }
 
     @Override
