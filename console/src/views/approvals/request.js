@@ -15,6 +15,7 @@ const VERBS = {
     set_schema: "Set the schema of",
     delete_schema: "Delete the schema of",
     set_retention: "Set the retention of",
+    purge: "Purge",
 };
 
 /** @type {Record<string, [import("../../ui/parts.js").Tone, string]>} */

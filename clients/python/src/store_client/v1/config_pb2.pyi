@@ -6,7 +6,8 @@ in this API call a canary release "gray", and a subscriber's rollout status a "r
 
 An entry is identified by its group and name. Each has 1 to 128 characters of A-Z a-z 0-9 . _ - @, and does not start
 with '.'. The versions of an entry are numbered from 1. Every change takes the next number, including a deletion and
-a canary release. Numbering continues after a deletion, so a version number is never reused.
+a canary release. Numbering continues after a deletion, so a version number is never reused. For the same
+reason, a new entry can start above 1 once entries have been purged.
 """
 import builtins
 import collections.abc
@@ -1246,6 +1247,81 @@ class ConfigDeleteResponse(google.protobuf.message.Message):
 global___ConfigDeleteResponse = ConfigDeleteResponse
 
 @typing_extensions.final
+class ConfigPurgeRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: builtins.int
+    OPERATION_FIELD_NUMBER: builtins.int
+    KEY_FIELD_NUMBER: builtins.int
+    DRY_RUN_FIELD_NUMBER: builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
+    namespace: builtins.str
+    """Namespace; empty means "default"."""
+    @property
+    def operation(self) -> store_client.v1.common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+    @property
+    def key(self) -> global___ConfigKey: ...
+    dry_run: builtins.bool
+    """Only reports what would be removed."""
+    expected_version: builtins.int
+    """Fails with ABORTED/VERSION_CONFLICT unless this is the entry's last version. If absent, any version is accepted."""
+    override_reason: builtins.str
+    """As in ConfigPublishRequest."""
+    def __init__(
+        self,
+        *,
+        namespace: builtins.str = ...,
+        operation: store_client.v1.common_pb2.OperationId | None = ...,
+        key: global___ConfigKey | None = ...,
+        dry_run: builtins.bool = ...,
+        expected_version: builtins.int | None = ...,
+        override_reason: builtins.str = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "dry_run", b"dry_run", "expected_version", b"expected_version", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
+    @typing.overload
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
+    @typing.overload
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+
+global___ConfigPurgeRequest = ConfigPurgeRequest
+
+@typing_extensions.final
+class ConfigPurgeResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    VERSIONS_FIELD_NUMBER: builtins.int
+    SCHEMA_FIELD_NUMBER: builtins.int
+    RETENTION_FIELD_NUMBER: builtins.int
+    LAST_VERSION_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    versions: builtins.int
+    """The number of removed versions, including the deletion."""
+    schema: builtins.bool
+    """Whether the entry had a schema of its own."""
+    retention: builtins.bool
+    """Whether the entry had a retention policy of its own."""
+    last_version: builtins.int
+    """Dry run only: the number of the last version."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        versions: builtins.int = ...,
+        schema: builtins.bool = ...,
+        retention: builtins.bool = ...,
+        last_version: builtins.int = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "last_version", b"last_version", "retention", b"retention", "schema", b"schema", "versions", b"versions"]) -> None: ...
+
+global___ConfigPurgeResponse = ConfigPurgeResponse
+
+@typing_extensions.final
 class ConfigHistoryRequest(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
@@ -1457,7 +1533,7 @@ global___ConfigRollbackRequest = ConfigRollbackRequest
 
 @typing_extensions.final
 class ConfigRetention(google.protobuf.message.Message):
-    """The retention policy for versions. The newest version and an active canary version are always retained."""
+    """The retention policy for versions. The newest version and the canary version of an existing entry are always retained."""
 
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
@@ -1466,7 +1542,7 @@ class ConfigRetention(google.protobuf.message.Message):
     max_versions: builtins.int
     """Maximum number of versions per entry, 1 to 10000; 0 means 100."""
     max_age_ms: builtins.int
-    """Versions that were superseded longer ago than this are deleted; 0 means never."""
+    """Versions that were superseded, and entries that were deleted, longer ago than this are removed; 0 means never."""
     def __init__(
         self,
         *,

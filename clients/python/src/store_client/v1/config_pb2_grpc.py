@@ -49,6 +49,11 @@ class ConfigStub(object):
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigDeleteRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_config__pb2.ConfigDeleteResponse.FromString,
                 )
+        self.Purge = channel.unary_unary(
+                '/store.v1.Config/Purge',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigPurgeRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigPurgeResponse.FromString,
+                )
         self.History = channel.unary_unary(
                 '/store.v1.Config/History',
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigHistoryRequest.SerializeToString,
@@ -187,9 +192,17 @@ class ConfigServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Purge(self, request, context):
+        """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
+        Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def History(self, request, context):
         """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
-        existed.
+        existed, or was purged.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -212,7 +225,7 @@ class ConfigServicer(object):
 
     def SetRetention(self, request, context):
         """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
-        effect for each entry when it is next published.
+        effect when an entry is next published, or when the leader next checks it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -342,6 +355,11 @@ def add_ConfigServicer_to_server(servicer, server):
                     servicer.Delete,
                     request_deserializer=store_dot_v1_dot_config__pb2.ConfigDeleteRequest.FromString,
                     response_serializer=store_dot_v1_dot_config__pb2.ConfigDeleteResponse.SerializeToString,
+            ),
+            'Purge': grpc.unary_unary_rpc_method_handler(
+                    servicer.Purge,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigPurgeRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigPurgeResponse.SerializeToString,
             ),
             'History': grpc.unary_unary_rpc_method_handler(
                     servicer.History,
@@ -544,6 +562,23 @@ class Config(object):
         return grpc.experimental.unary_unary(request, target, '/store.v1.Config/Delete',
             store_dot_v1_dot_config__pb2.ConfigDeleteRequest.SerializeToString,
             store_dot_v1_dot_config__pb2.ConfigDeleteResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Purge(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Config/Purge',
+            store_dot_v1_dot_config__pb2.ConfigPurgeRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigPurgeResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -6,7 +6,8 @@ in this API call a canary release "gray", and a subscriber's rollout status a "r
 
 An entry is identified by its group and name. Each has 1 to 128 characters of A-Z a-z 0-9 . _ - @, and does not start
 with '.'. The versions of an entry are numbered from 1. Every change takes the next number, including a deletion and
-a canary release. Numbering continues after a deletion, so a version number is never reused.
+a canary release. Numbering continues after a deletion, so a version number is never reused. For the same
+reason, a new entry can start above 1 once entries have been purged.
 """
 import abc
 import collections.abc
@@ -63,12 +64,19 @@ class ConfigStub:
         store_client.v1.config_pb2.ConfigDeleteResponse,
     ]
     """Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained."""
+    Purge: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.config_pb2.ConfigPurgeRequest,
+        store_client.v1.config_pb2.ConfigPurgeResponse,
+    ]
+    """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
+    Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
+    """
     History: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigHistoryRequest,
         store_client.v1.config_pb2.ConfigHistoryResponse,
     ]
     """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
-    existed.
+    existed, or was purged.
     """
     Diff: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigDiffRequest,
@@ -87,7 +95,7 @@ class ConfigStub:
         store_client.v1.config_pb2.ConfigSetRetentionResponse,
     ]
     """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
-    effect for each entry when it is next published.
+    effect when an entry is next published, or when the leader next checks it.
     """
     SetSchema: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigSetSchemaRequest,
@@ -227,13 +235,22 @@ class ConfigServicer(metaclass=abc.ABCMeta):
     ) -> store_client.v1.config_pb2.ConfigDeleteResponse:
         """Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained."""
     @abc.abstractmethod
+    def Purge(
+        self,
+        request: store_client.v1.config_pb2.ConfigPurgeRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.config_pb2.ConfigPurgeResponse:
+        """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
+        Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
+        """
+    @abc.abstractmethod
     def History(
         self,
         request: store_client.v1.config_pb2.ConfigHistoryRequest,
         context: grpc.ServicerContext,
     ) -> store_client.v1.config_pb2.ConfigHistoryResponse:
         """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
-        existed.
+        existed, or was purged.
         """
     @abc.abstractmethod
     def Diff(
@@ -258,7 +275,7 @@ class ConfigServicer(metaclass=abc.ABCMeta):
         context: grpc.ServicerContext,
     ) -> store_client.v1.config_pb2.ConfigSetRetentionResponse:
         """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
-        effect for each entry when it is next published.
+        effect when an entry is next published, or when the leader next checks it.
         """
     @abc.abstractmethod
     def SetSchema(

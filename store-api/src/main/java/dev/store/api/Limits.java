@@ -185,6 +185,9 @@ public final class Limits {
     /** Number of versions of an entry that are retained by default. */
     public static final int CONFIG_VERSIONS_DEFAULT = 100;
 
+    /** Days for which a deleted entry is kept if no retention policy covers it. */
+    public static final int CONFIG_DELETED_DAYS = 30;
+
     /** Longest schema, in bytes. */
     public static final int CONFIG_SCHEMA_BYTES = 256 * 1024;
 

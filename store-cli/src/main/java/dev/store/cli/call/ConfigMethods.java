@@ -26,6 +26,8 @@ import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigListSchemasResponse;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigPurgeRequest;
+import dev.store.api.v1.ConfigPurgeResponse;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
@@ -87,6 +89,10 @@ public final class ConfigMethods {
 
     public static Method<ConfigRollbackRequest, ConfigPublishResponse> rollback() {
         return write("Rollback", ConfigPublishResponse.parser());
+    }
+
+    public static Method<ConfigPurgeRequest, ConfigPurgeResponse> purge() {
+        return write("Purge", ConfigPurgeResponse.parser());
     }
 
     public static Method<ConfigSetRetentionRequest, ConfigSetRetentionResponse> setRetention() {

@@ -37,6 +37,7 @@ public final class ConfigCommands extends GroupCommand {
                 .addSubcommand(new ConfigDiff(context))
                 .addSubcommand(new ConfigRollback(context))
                 .addSubcommand(new ConfigDelete(context))
+                .addSubcommand(new ConfigPurge(context))
                 .addSubcommand(ConfigGrayCommands.tree(context))
                 .addSubcommand(ConfigApprovalCommands.tree(context))
                 .addSubcommand(new ConfigReceipts(context))

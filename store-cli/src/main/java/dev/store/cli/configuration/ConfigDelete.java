@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         header = "Delete entries atomically.",
         description =
-                "Old versions remain readable by number. If you publish the entry again, its version numbers continue.")
+                "Retained versions remain readable by number. If you publish the entry again, its version numbers continue.")
 final class ConfigDelete extends CallCommand {
     @Parameters(index = "0..*", arity = "1..*", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     List<String> entries = List.of();

@@ -44,7 +44,7 @@ final class ConfigRetentionCommand extends CallCommand {
             names = "--age",
             paramLabel = "TIME",
             order = 2,
-            description = "How long to keep a version after it is superseded, such as 90d. Default: no limit.")
+            description = "How long to keep a superseded version or a deleted entry, such as 90d. Default: no limit.")
     @Nullable
     String age;
 

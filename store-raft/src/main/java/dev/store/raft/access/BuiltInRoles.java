@@ -29,7 +29,7 @@ public final class BuiltInRoles {
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;
     private static final AccessAction MANAGE = AccessAction.ACCESS_ACTION_MANAGE;
-    private static final List<AccessKind> DATA = List.of(
+    static final List<AccessKind> DATA = List.of(
             AccessKind.ACCESS_KIND_KEYS,
             AccessKind.ACCESS_KIND_SERVICES,
             AccessKind.ACCESS_KIND_CONFIGURATION,

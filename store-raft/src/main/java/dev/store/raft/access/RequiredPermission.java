@@ -40,6 +40,13 @@ public record RequiredPermission(List<AccessAction> anyOf, AccessKind kind, Stri
         return new RequiredPermission(MANAGE, kind, namespace, names);
     }
 
+    /** Requires manage permission on all data of a namespace. */
+    public static List<RequiredPermission> manageAll(String namespace) {
+        return BuiltInRoles.DATA.stream()
+                .map(kind -> manage(kind, namespace, NameRange.ALL))
+                .toList();
+    }
+
     /**
      * Requires any one of read, write and manage on names. It protects information that every user of those names may
      * see.

@@ -19,6 +19,10 @@ public enum RecordKind {
     OVERRIDE('d'),
     /** The head record of a configuration entry, which names its latest version: group, name. */
     CONFIG('c'),
+    /** The archived head record of a deleted entry, from feature level 11: group, name. */
+    CONFIG_DELETED('D'),
+    /** The highest version numbers of purged entries, from feature level 11: no parts, or one for the cluster's table. */
+    VERSION_FLOORS('F'),
     /** A version of a configuration entry: group, name, number. */
     CONFIG_VERSION('v'),
     /** The schema of a group or entry: group, name (empty for the group). */

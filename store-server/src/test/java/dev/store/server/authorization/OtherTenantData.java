@@ -36,6 +36,7 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
+import dev.store.server.core.records.VersionFloors;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Channel;
@@ -260,8 +261,11 @@ final class OtherTenantData {
                 // The key of a change request is only a number, so its writer tells whose it is.
                 boolean ownRequest = isRequest(scope, rows.scopedKey())
                         && !rows.keyRecord().modifiedBy().contains(MARKER);
+                // The purge of an own entry records its last number in a table that the whole namespace shares.
+                boolean floors =
+                        rows.scopedKey().equals(Scope.records(scope.namespace()).key(VersionFloors.KEY));
                 if (scope.namespace().equals(TENANT)
-                        || !(key.contains(OWN) || ownRequest || key.contains("anonymous") || ownSession)) {
+                        || !(key.contains(OWN) || ownRequest || key.contains("anonymous") || ownSession || floors)) {
                     state.put(
                             key.replaceAll("[^ -~]", " ") + rows.scopedKey().hashCode(),
                             "revision " + rows.keyRecord().modRevision());

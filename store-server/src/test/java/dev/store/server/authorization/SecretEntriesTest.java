@@ -26,6 +26,7 @@ import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigSetSchemaRequest;
@@ -327,6 +328,25 @@ class SecretEntriesTest {
                         "reveal store.v1.Config/Diff db 1",
                         "reveal store.v1.Config/Get db 1",
                         "reveal store.v1.Config/Subscribe db 1");
+    }
+
+    @Test
+    void aPurgeDoesNotUncoverThePlainVersionsOfASecretEntry() {
+        String entry = "purged/db";
+        long plain = publish(editor, entry, "a: 1", false).getHeader().getRevision();
+        publish(editor, entry, "a: 1", true);
+        editor.delete(ConfigDeleteRequest.newBuilder()
+                .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry)))
+                .build());
+        root.purge(ConfigPurgeRequest.newBuilder().setKey(key(entry)).build());
+        publish(editor, entry, "a: 2", false);
+
+        ConfigListRequest past = ConfigListRequest.newBuilder()
+                .setGroup("purged")
+                .setRevision(plain)
+                .setWithContent(true)
+                .build();
+        assertThat(editor.list(past).getEntries(0).getContent()).isEmpty();
     }
 
     @Test

@@ -202,13 +202,21 @@ final class AccessCheck {
 
         @Override
         public void require(RequiredPermission require) {
-            permissions.require(require);
+            permissions.require(
+                    isPurge()
+                            ? RequiredPermission.manage(require.kind(), require.namespace(), require.names())
+                            : require);
+        }
+
+        private boolean isPurge() {
+            return command.getPurge() && featureLevel >= FeatureLevel.CLEANUP;
         }
 
         /** Every team that uses Consul's locks may write session keys, but only those of its own sessions. */
         @Override
         public void change(NameRange keys) {
             if (!hasOwners()
+                    || isPurge()
                     || !keys.overlaps(SESSIONS)
                     || permissions.allows(
                             RequiredPermission.write(AccessKind.ACCESS_KIND_KEYS, scope.namespace(), NameRange.ALL))) {
@@ -258,7 +266,9 @@ final class AccessCheck {
          */
         void release(long leaseId) {
             LeaseState lease = find(leaseId);
-            if (lease != null) {
+            if (isPurge()) {
+                RequiredPermission.manageAll(scope.namespace()).forEach(permissions::require);
+            } else if (lease != null) {
                 access.requireKeys(lease, keysOn.apply(lease));
             }
         }

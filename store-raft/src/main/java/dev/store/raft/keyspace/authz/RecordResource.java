@@ -38,12 +38,12 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
         return switch (kind) {
             case INSTANCE, HEARTBEAT, CHECK, OVERRIDE -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, false);
             case SERVICE -> named(AccessKind.ACCESS_KIND_SERVICES, prefix, true);
-            case CONFIG, CONFIG_VERSION, CONFIG_GRAY -> grouped(prefix, false);
+            case CONFIG, CONFIG_DELETED, CONFIG_VERSION, CONFIG_GRAY -> grouped(prefix, false);
             case CONFIG_SCHEMA, CONFIG_POLICY, APPROVAL_RULE -> grouped(prefix, true);
             case LOCK_WAITER, LOCK_OWNER, BARRIER_PARTY, BARRIER -> named(AccessKind.ACCESS_KIND_LOCKS, prefix, false);
             case ZNODE, ZNODE_CHILDREN -> named(AccessKind.ACCESS_KIND_KEYS, prefix, false);
             case ZNODE_SESSION, ZNODE_MULTI -> new RecordResource(AccessKind.ACCESS_KIND_KEYS, NameRange.ALL, false);
-            case ORIGIN -> null;
+            case ORIGIN, VERSION_FLOORS -> null;
             case KEYRING -> new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
             // A request changes no entry. The records that its approval writes are checked like any others.
             case CHANGE_REQUEST, CHANGE_CONTENT -> null;

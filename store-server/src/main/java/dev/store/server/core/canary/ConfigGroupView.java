@@ -65,6 +65,8 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
     /** Applies the records of an entry to its namespace, and returns the change in heap usage, in bytes. */
     protected abstract long update(N entries, String name, EntryRecords records);
 
+    protected abstract boolean isEmpty(N entries);
+
     /** Whether a put of this record must be refused when the memory budget is exhausted. */
     protected abstract boolean grows(EntryKey entry, RecordKind kind);
 
@@ -121,12 +123,8 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
         Map<EntryKey, EntryRecords> written = new HashMap<>();
         changes.stream()
                 .sorted(Comparator.comparing(change -> change.kind() != RecordKind.CONFIG))
-                .forEachOrdered(change -> {
-                    KeyRecord current = change.current();
-                    if (current != null) {
-                        collect(written, change.namespace(), change.kind(), change.key(), current);
-                    }
-                });
+                .forEachOrdered(
+                        change -> collect(written, change.namespace(), change.kind(), change.key(), change.current()));
         updateAll(published, written);
         onChanged(written.keySet());
     }
@@ -140,11 +138,15 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
 
     /** An entry record must precede the entry's other records, as it does in key order. */
     private void collect(
-            Map<EntryKey, EntryRecords> to, String namespace, RecordKind kind, ByteString key, KeyRecord row) {
+            Map<EntryKey, EntryRecords> to,
+            String namespace,
+            RecordKind kind,
+            ByteString key,
+            @Nullable KeyRecord row) {
         EntryKey entry = entryOf(namespace, kind, key);
         if (entry != null && kind == RecordKind.CONFIG) {
             to.put(entry, new EntryRecords(entry, row));
-        } else if (entry != null && to.containsKey(entry)) {
+        } else if (entry != null && row != null && to.containsKey(entry)) {
             to.get(entry).add(kind, key, row);
         }
     }
@@ -153,6 +155,9 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
         written.forEach((entry, records) -> {
             N entries = namespaces.computeIfAbsent(entry.namespace, name -> emptyNamespace.get());
             heldBytes += update(entries, entry.name, records);
+            if (isEmpty(entries)) {
+                namespaces.remove(entry.namespace);
+            }
         });
         memory.setHeldBytes(heldBytes);
     }
@@ -169,10 +174,10 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
 
         private @Nullable ConfigGrayRule rule;
 
-        private EntryRecords(EntryKey entry, KeyRecord row) {
+        private EntryRecords(EntryKey entry, @Nullable KeyRecord row) {
             this.entry = entry;
             this.path = group + "/" + entry.name;
-            ConfigRecord stored = decode(ConfigRecord.parser(), row);
+            ConfigRecord stored = row == null ? ConfigRecord.getDefaultInstance() : decode(ConfigRecord.parser(), row);
             this.stableNumber = stored.getDeleted() ? 0 : stored.getNewestVersion();
             this.canaryNumber = stored.getGrayVersion();
         }

@@ -96,6 +96,11 @@ public final class GatewayView extends ConfigGroupView<GatewayVersion, Navigable
     }
 
     @Override
+    protected boolean isEmpty(NavigableMap<String, StoredGateway> gateways) {
+        return gateways.isEmpty();
+    }
+
+    @Override
     protected boolean grows(EntryKey entry, RecordKind kind) {
         return kind == RecordKind.CONFIG_GRAY || !gateways(entry.namespace()).containsKey(entry.name());
     }

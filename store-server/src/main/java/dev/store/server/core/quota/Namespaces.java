@@ -3,7 +3,9 @@ package dev.store.server.core.quota;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.core.records.VersionFloors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,9 +25,22 @@ public final class Namespaces {
         return KeyRange.prefix(keys.substring(0, keys.size() - 1));
     }
 
-    /** All namespaces in sorted order, with one seek for each. */
+    /** All namespaces with data, in sorted order. */
     static List<String> all(KeyspaceView view) {
-        return list(view, "", Integer.MAX_VALUE, namespace -> true);
+        return list(view, "", Integer.MAX_VALUE, namespace -> !isEmpty(view, namespace));
+    }
+
+    /** Whether a namespace has no key and no record, apart from its {@link VersionFloors}. */
+    public static boolean isEmpty(KeyspaceView view, String namespace) {
+        ByteString floors = Scope.records(namespace).key(VersionFloors.KEY);
+        try (KeyspaceView.KeyCursor rows = view.scan(range(namespace), 0)) {
+            while (rows.next()) {
+                if (!rows.scopedKey().startsWith(floors)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.store.raft.v1.BarrierRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.InstanceRecord;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,9 @@ final class QuotaExemptions {
             // Closing a request frees its content.
             case CHANGE_REQUEST -> present != null;
             case INSTANCE -> present != null && startsDraining(present.value(), put.getValue());
-            case CONFIG_POLICY -> hasEntries(scope, RecordKey.parts(put.getKey(), 2), view);
+            case CONFIG_POLICY ->
+                Stream.of(RecordKind.CONFIG, RecordKind.CONFIG_DELETED)
+                        .anyMatch(heads -> hasEntries(scope, heads, RecordKey.parts(put.getKey(), 2), view));
             case BARRIER -> parse(BarrierRecord.parser(), put.getValue()).hasOpenBarrier();
             default -> false;
         };
@@ -90,10 +93,10 @@ final class QuotaExemptions {
     }
 
     /** @param target a group and the name of an entry, which is empty for the whole group */
-    private static boolean hasEntries(Scope scope, List<String> target, KeyspaceView view) {
+    private static boolean hasEntries(Scope scope, RecordKind heads, List<String> target, KeyspaceView view) {
         ByteString prefix = target.get(1).isEmpty()
-                ? RecordKey.of(RecordKind.CONFIG, target.get(0))
-                : RecordKey.of(RecordKind.CONFIG, target.get(0), target.get(1));
+                ? RecordKey.of(heads, target.get(0))
+                : RecordKey.of(heads, target.get(0), target.get(1));
         try (KeyspaceView.KeyCursor entries = view.scan(KeyRange.prefix(scope.key(prefix)), 0)) {
             return entries.next();
         }

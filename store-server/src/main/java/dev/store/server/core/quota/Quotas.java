@@ -101,7 +101,7 @@ public final class Quotas implements AppliedListener {
      */
     public @Nullable CompletableFuture<Void> check(Command command) {
         Map<String, Tenant> limited = tenants;
-        if (limited.isEmpty() || command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
+        if (limited.isEmpty() || command.getPurge() || command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
             return null;
         }
         String namespace = command.getNamespace().isEmpty() ? ScopedKey.DEFAULT_NAMESPACE : command.getNamespace();

@@ -3,11 +3,14 @@ package dev.store.server.core.quota;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.v1.DeletedConfigRecord;
+import dev.store.server.core.records.ConfigHeads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An amount of stored data, excluding tombstones and history.
+ * An amount of stored data, excluding tombstones, the revision history and deleted configuration entries.
  *
  * @param keys the number of keys and records
  * @param bytes the size of keys and values
@@ -15,27 +18,29 @@ import org.jspecify.annotations.Nullable;
 record StorageUsage(long keys, long bytes) {
     static final StorageUsage NONE = new StorageUsage(0, 0);
 
-    /** The usage of one key; zero if the key does not exist. */
+    /** The usage of one key; zero if it does not exist. That of a deleted entry is negative, and cancels that of its versions. */
     static StorageUsage of(ByteString scopedKey, @Nullable KeyRecord present) {
-        return present == null
-                ? NONE
-                : new StorageUsage(
-                        1,
-                        ScopedKey.key(scopedKey).size() + (long) present.value().size());
+        ByteString key = ScopedKey.key(scopedKey);
+        byte kind = ScopedKey.area(scopedKey) == ScopedKey.RECORD_AREA ? key.byteAt(0) : 0;
+        if (present == null || kind == RecordKind.VERSION_FLOORS.letter()) {
+            return NONE;
+        }
+        if (kind == RecordKind.CONFIG_DELETED.letter()) {
+            DeletedConfigRecord deleted = ConfigHeads.parseArchived(present.value());
+            return new StorageUsage(-deleted.getVersions(), -deleted.getBytes());
+        }
+        return new StorageUsage(1, key.size() + (long) present.value().size());
     }
 
     /** The usage of a namespace, computed by a full scan. */
     static StorageUsage of(String namespace, KeyspaceView view) {
-        long keys = 0;
-        long bytes = 0;
+        StorageUsage sum = NONE;
         try (KeyspaceView.KeyCursor all = view.scan(Namespaces.range(namespace), 0)) {
             while (all.next()) {
-                keys++;
-                bytes += ScopedKey.key(all.scopedKey()).size()
-                        + (long) all.keyRecord().value().size();
+                sum = sum.plus(of(all.scopedKey(), all.keyRecord()));
             }
         }
-        return new StorageUsage(keys, bytes);
+        return sum;
     }
 
     StorageUsage plus(StorageUsage other) {

@@ -146,7 +146,9 @@ final class UsageGrowth {
             try (KeyspaceView.KeyCursor cursor = view.scan(range, 0)) {
                 while ((left.keys() > 0 || left.bytes() > 0) && scanned++ < MAX_SCANNED && cursor.next()) {
                     if (credited.add(cursor.scopedKey())) {
-                        left = left.minus(StorageUsage.of(cursor.scopedKey(), cursor.keyRecord()));
+                        // The history of a deleted entry counts again when its name returns, but does not prevent that.
+                        left = left.minus(StorageUsage.of(cursor.scopedKey(), cursor.keyRecord())
+                                .max(StorageUsage.NONE));
                     }
                 }
             }

@@ -47,6 +47,12 @@ public final class RecordCommand {
         return this;
     }
 
+    /** Marks the transaction as a purge, which needs the action manage instead of write, and passes every quota. */
+    public RecordCommand asPurge() {
+        command.setPurge(true);
+        return this;
+    }
+
     /** Grants a lease if the transaction takes effect. */
     public RecordCommand grant(long leaseId, long ttlMs) {
         command.addGrants(GrantLease.newBuilder().setLeaseId(leaseId).setTtlMs(ttlMs));
@@ -106,8 +112,13 @@ public final class RecordCommand {
 
     /** Requires that no record with this key prefix was written after the revision. */
     public RecordCommand whenNonePutAfter(ByteString prefix, long revision) {
+        return whenNonePutAfter(KeySelector.newBuilder().setPrefix(prefix).build(), revision);
+    }
+
+    /** Requires that none of these records was written after the revision. */
+    public RecordCommand whenNonePutAfter(KeySelector keys, long revision) {
         txn.addCompares(Compare.newBuilder()
-                .setKeys(KeySelector.newBuilder().setPrefix(prefix))
+                .setKeys(keys)
                 .setOperator(Compare.Operator.OPERATOR_LESS_OR_EQUAL)
                 .setModRevision(revision));
         return this;

@@ -359,7 +359,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
             views.forEach(RecordView::loading);
             String namespace = firstNamespace(state, EVERYTHING);
             while (namespace != null) {
-                loadNamespace(state, namespace);
+                new RecordLoader(state, namespace, viewsByKind).load();
                 namespace = firstNamespace(
                         state,
                         new KeyRange(KeyRange.successor(Scope.records(namespace).prefix()), EVERYTHING.end()));
@@ -379,21 +379,6 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static @Nullable String firstNamespace(KeyspaceView state, KeyRange range) {
         try (KeyspaceView.KeyCursor cursor = state.scan(range, 0)) {
             return cursor.next() ? ScopedKey.namespace(cursor.scopedKey()) : null;
-        }
-    }
-
-    private void loadNamespace(KeyspaceView state, String namespace) {
-        try (KeyspaceView.KeyCursor cursor =
-                state.scan(KeyRange.prefix(Scope.records(namespace).prefix()), 0)) {
-            while (cursor.next()) {
-                ByteString key = ScopedKey.key(cursor.scopedKey());
-                Optional<RecordKind> kind = RecordKind.of(key.byteAt(0));
-                for (RecordView view : views) {
-                    if (kind.isPresent() && view.kinds().contains(kind.get())) {
-                        view.load(namespace, kind.get(), key, cursor.keyRecord());
-                    }
-                }
-            }
         }
     }
 

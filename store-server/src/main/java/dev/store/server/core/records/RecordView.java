@@ -23,7 +23,7 @@ public interface RecordView {
      */
     void loading();
 
-    /** Loads one existing record. */
+    /** Loads one existing record. The old versions of configuration entries are left out. */
     void load(String namespace, RecordKind kind, ByteString key, KeyRecord present);
 
     /** Finishes a load. The view now replaces its previous contents with the state at this revision. */

@@ -100,6 +100,11 @@ public final class PolicyView extends ConfigGroupView<TrafficVersion, PolicyView
     }
 
     @Override
+    protected boolean isEmpty(Policies policies) {
+        return policies.newest.isEmpty() && policies.canaries.isEmpty();
+    }
+
+    @Override
     protected boolean grows(EntryKey entry, RecordKind kind) {
         return kind == RecordKind.CONFIG_GRAY
                 ? !canaries(entry.namespace()).containsKey(entry.name())

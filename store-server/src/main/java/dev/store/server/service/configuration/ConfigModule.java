@@ -26,6 +26,7 @@ import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.retention.RetentionJob;
 import dev.store.server.service.configuration.review.ReviewService;
 import dev.store.server.service.configuration.secret.KeyManager;
 import dev.store.server.service.configuration.secret.KeyringView;
@@ -54,6 +55,7 @@ public final class ConfigModule implements ServerModule {
     private volatile @Nullable KeyManager keys;
     private @Nullable Topic<ConfigSubscribeRequest> topic;
     private @Nullable AutoAbort autoAbort;
+    private @Nullable RetentionJob retention;
 
     /**
      * @param rules extra validation for the content of particular groups
@@ -100,9 +102,12 @@ public final class ConfigModule implements ServerModule {
                 serverContext.authorizer(),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
+                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
                 new Secrets(manager, serverContext.authorizer()));
         autoAbort = new AutoAbort(context);
         subscriptions.onRejection(autoAbort::rejected);
+        retention = new RetentionJob(serverContext.replica(), System::nanoTime, System::currentTimeMillis);
+        serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
         serve(serverContext, ports, context, manager);
     }
 
@@ -166,7 +171,7 @@ public final class ConfigModule implements ServerModule {
         metrics.gauge("store_config_entries", "Number of configuration entries, excluding deleted ones.", entries)
                 .gauge(
                         "store_config_versions",
-                        "Sum of the newest version numbers of all configuration entries.",
+                        "Sum of the newest version numbers of all configuration entries, excluding deleted ones.",
                         versions);
         subscriptions.measure(metrics);
     }
@@ -188,5 +193,12 @@ public final class ConfigModule implements ServerModule {
             autoAbort.stop();
         }
         subscriptions.stop();
+    }
+
+    @Override
+    public void close() {
+        if (retention != null) {
+            retention.close();
+        }
     }
 }

@@ -200,7 +200,7 @@ final class ConfigReads {
         EntryName first = new EntryName(namespace, group, request.getNamePrefix());
         EntryName after = request.hasAfter() ? ConfigRequests.entry(caller.namespace(), request.getAfter()) : null;
         ConfigRequests.notNegative("revision", request.getRevision());
-        if (request.getRevision() != 0 || request.getWithContent()) {
+        if (request.getRevision() != 0 || request.getWithContent() || request.getDeleted()) {
             ReadOptions.Builder read = request.getRead().toBuilder();
             read.setAtLeastRevision(Math.max(read.getAtLeastRevision(), request.getRevision()));
             return bulk.read(read.build(), view -> {
@@ -287,8 +287,9 @@ final class ConfigReads {
             long last = request.getBeforeVersion() == 0
                     ? record.getLastVersion()
                     : Math.min(record.getLastVersion(), numbers.atOrBefore(request.getBeforeVersion() - 1));
+            long oldest = stored.oldestVersion(name, record);
             // The existing version numbers are known, so the bounds of the page can be computed in advance.
-            long first = Math.max(Math.max(1, record.getFirstKept()), numbers.before(last, limit - 1));
+            long first = Math.max(oldest, numbers.before(last, limit - 1));
             ArrayDeque<ConfigEntry> newestFirst = new ArrayDeque<>();
             if (first <= last) {
                 stored.versions(name, first, last, (number, row) -> {
@@ -305,7 +306,7 @@ final class ConfigReads {
                     .ifPresent(response::setGray);
             return response.setHeader(context.headers().at(stored.revision()))
                     .addAllVersions(newestFirst)
-                    .setMore(first > Math.max(1, record.getFirstKept()))
+                    .setMore(first > oldest)
                     .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
                     .build();
         });

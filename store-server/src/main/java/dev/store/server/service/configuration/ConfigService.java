@@ -105,6 +105,10 @@ final class ConfigService implements BindableService {
                         ConfigGrpc.getDeleteMethod(),
                         ConfigPermissions.DELETE,
                         direct(ConfigGrpc.getDeleteMethod(), writes::delete))
+                .unary(
+                        ConfigGrpc.getPurgeMethod(),
+                        ConfigPermissions.PURGE,
+                        direct(ConfigGrpc.getPurgeMethod(), writes::purge))
                 .unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, this::setRetention)
                 .unary(
                         ConfigGrpc.getSetSchemaMethod(),

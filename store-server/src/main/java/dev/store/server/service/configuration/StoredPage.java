@@ -9,7 +9,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a page of entries from the keyspace. It serves lists at a past revision and lists with content. */
+/** Reads a page of entries from the keyspace. It serves lists at a past revision, with content or with deleted entries. */
 final class StoredPage {
     private final ConfigListRequest request;
     private final EntryName first;
@@ -26,9 +26,10 @@ final class StoredPage {
 
     ConfigListResponse.Builder read(ConfigKeyspaceReader stored) {
         ConfigListResponse.Builder page = ConfigListResponse.newBuilder();
-        stored.entries(first.namespace(), first.group(), after, (name, record) -> {
+        stored.entries(first.namespace(), first.group(), after, request.getDeleted(), head -> {
+            EntryName name = head.name();
             boolean before = name.compareTo(first) < 0;
-            return before || (ConfigReads.within(name, first) && add(page, stored, name, record));
+            return before || (ConfigReads.within(name, first) && add(page, stored, name, head.record()));
         });
         return page;
     }
@@ -40,7 +41,7 @@ final class StoredPage {
             return true;
         }
         ConfigEntry entry = stored.version(name, record.getNewestVersion());
-        if (request.getRevision() != 0 && !entry.getDeleted() && stored.isSecretNow(name)) {
+        if (request.getRevision() != 0 && !entry.getDeleted() && stored.hasBecomeSecret(name)) {
             // The revision history still has the plain versions of an entry that has become secret.
             entry = entry.toBuilder()
                     .setSecret(true)

@@ -8,8 +8,10 @@ import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.v1.ConfigGrayRecord;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.core.traffic.PolicyParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** Decodes the records of configuration entries, which include traffic policies, into events. */
 final class ConfigEvents {
     private ConfigEvents() {}
+
+    /** Returns null unless an entry was deleted with its namespace, which writes no version. */
+    static ChangeEvent.@Nullable Builder head(StoredChange change) throws InvalidProtocolBufferException {
+        return change.isDelete() && ConfigHeads.isLive(ConfigRecord.parseFrom(change.value()))
+                ? entry(change).setConfig(ChangeEvent.ConfigDetails.getDefaultInstance())
+                : null;
+    }
 
     /** Returns null if the retention policy deleted an old version. */
     static ChangeEvent.@Nullable Builder version(StoredChange change) throws InvalidProtocolBufferException {

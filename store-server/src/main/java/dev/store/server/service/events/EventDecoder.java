@@ -72,6 +72,7 @@ final class EventDecoder {
             case INSTANCE -> ServiceEvents.instance(change);
             case CHECK -> ServiceEvents.check(change);
             case SERVICE -> ServiceEvents.service(change);
+            case CONFIG -> ConfigEvents.head(change);
             case CONFIG_VERSION -> ConfigEvents.version(change);
             case CONFIG_GRAY -> ConfigEvents.canary(change);
             case CONFIG_SCHEMA -> ConfigEvents.schema(change);
@@ -85,7 +86,7 @@ final class EventDecoder {
             case QUOTA -> AccessEvents.named(change, "quota");
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
-            case HEARTBEAT, OVERRIDE, CONFIG, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
+            case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
             // Reviews belong in the audit log. An approval has the events of its write.
             case APPROVAL_RULE, CHANGE_REQUEST, CHANGE_CONTENT -> null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class ApprovalCheck {
     private static final Set<RecordKind> CONFIGURATION = Set.of(
             RecordKind.CONFIG,
+            RecordKind.CONFIG_DELETED,
             RecordKind.CONFIG_VERSION,
             RecordKind.CONFIG_GRAY,
             RecordKind.CONFIG_SCHEMA,

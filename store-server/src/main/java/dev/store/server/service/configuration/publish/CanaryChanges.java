@@ -139,17 +139,22 @@ public final class CanaryChanges {
                     .thenCompose(known -> request.getAutoAbort() > 0
                             ? context.autoAbort().isReached()
                             : CompletableFuture.completedFuture(true))
-                    .thenCompose(known -> request.hasDraft()
-                            ? new SecretDrafts(context, caller)
-                                    .prepare(List.of(new Publication.Item(name, request.getDraft())))
-                                    .thenApply(ready -> false)
-                            : context.canarySteps().isReached())
-                    .thenCompose(withStep -> {
-                        EntryState state = context.view().entry(name);
-                        return !request.hasDraft() && state != null && state.canary() != null
-                                ? content(state).thenCompose(kept -> planInPool(revision, state, kept, withStep))
-                                : planInPool(revision, state, null, false);
-                    });
+                    .thenCompose(known -> BaseStates.read(context, List.of(name)))
+                    .thenCompose(bases -> planOn(revision, bases));
+        }
+
+        private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planOn(
+                long revision, BaseStates bases) {
+            if (request.hasDraft()) {
+                return new SecretDrafts(context, caller)
+                        .prepare(List.of(new Publication.Item(name, request.getDraft())), bases)
+                        .thenCompose(ready -> planInPool(revision, bases, null, false));
+            }
+            EntryState state = bases.state(name);
+            return state.canary() == null
+                    ? planInPool(revision, bases, null, false)
+                    : context.canarySteps().isReached().thenCompose(withStep -> content(state)
+                            .thenCompose(kept -> planInPool(revision, bases, kept, withStep)));
         }
 
         /** Starts the record of the release. New content keeps the setting, but not the rejections of the old content. */
@@ -168,11 +173,12 @@ public final class CanaryChanges {
 
         /** @param kept the canary version, if only the rule changes */
         private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
-                long revision, @Nullable EntryState state, @Nullable ConfigEntry kept, boolean withStep) {
+                long revision, BaseStates bases, @Nullable ConfigEntry kept, boolean withStep) {
+            EntryState state = bases.state(name);
             return context.pool().submit(() -> {
                 RecordCommand command = RecordCommand.by(caller);
-                PublishValidator.requireUnchanged(command, name, state);
-                command.whenModifiedAt(name.key(RecordKind.CONFIG_GRAY), state == null ? 0 : state.canaryModRevision());
+                bases.claim(command, name);
+                command.whenModifiedAt(name.key(RecordKind.CONFIG_GRAY), state.canaryModRevision());
                 requireCanaryVersion(name, state, request);
                 ConfigGrayRule rule = rule(name, state, request);
                 long number = request.hasDraft()
@@ -184,7 +190,7 @@ public final class CanaryChanges {
                         putStep(command, kept, Action.ACTION_RULE_CHANGED, request.getAuthor(), request.getComment());
                     }
                 }
-                if (state != null && state.canaryRecord() != null) {
+                if (state.canaryRecord() != null) {
                     checkRuleChange(this, state.canaryRecord().getRule(), rule, request.hasDraft());
                 }
                 command.put(
@@ -362,7 +368,10 @@ public final class CanaryChanges {
                 PublishValidator.requireUnchanged(command, name, state);
                 command.putReturningPrevious(
                         name.key(RecordKind.CONFIG),
-                        state.record().toBuilder().clearGrayVersion().build());
+                        state.record().toBuilder()
+                                .clearGrayVersion()
+                                .setExpires(!state.exists() && context.cleanup().isKnownReached())
+                                .build());
                 if (withStep) {
                     putStep(command, version, Action.ACTION_ABORTED, request.getAuthor(), request.getComment());
                 }

@@ -14,6 +14,7 @@ import dev.store.server.service.configuration.state.ConfigView;
  * @param authorizer checks the permission for entries that placeholders refer to
  * @param autoAbort whether all members count the rejections of a canary version
  * @param canarySteps whether every step of a canary release may rewrite its version; older members take that for a promotion
+ * @param cleanup whether deleted entries may be archived and purged
  */
 public record ConfigContext(
         ConfigView view,
@@ -27,4 +28,5 @@ public record ConfigContext(
         Authorizer authorizer,
         FeatureLevelCheck autoAbort,
         FeatureLevelCheck canarySteps,
+        FeatureLevelCheck cleanup,
         Secrets secrets) {}

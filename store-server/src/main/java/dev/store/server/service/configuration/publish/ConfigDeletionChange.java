@@ -45,10 +45,14 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteResponse>> plan(long revision) {
+        return context.cleanup().isReached().thenApply(this::deletion);
+    }
+
+    private OptimisticTxnRunner.Plan<ConfigDeleteResponse> deletion(boolean expires) {
         RecordCommand command = RecordCommand.by(caller);
         for (Item item : items) {
             EntryState state = context.view().entry(item.name);
-            if (state == null || (!state.exists() && state.canary() == null)) {
+            if (state == null) {
                 throw ConfigKeyspaceReader.notFound(item.name);
             }
             PublishValidator.requireNoCanary(item.name, state);
@@ -63,6 +67,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                             .record(firstKept)
                             .setNewestVersion(number)
                             .setDeleted(true)
+                            .setExpires(expires)
                             .setSecret(EntryState.isSecret(state))
                             .build());
             command.put(
@@ -78,7 +83,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                 .flatMap(item -> context.validator().lostProtection(item.name, ReleaseStep.REPLACE, null).stream())
                 .toList());
         items.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
-        return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(command));
+        return OptimisticTxnRunner.Plan.of(command);
     }
 
     @Override

@@ -11,6 +11,8 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigPurgeRequest;
+import dev.store.api.v1.ConfigPurgeResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigSetRetentionResponse;
@@ -90,6 +92,10 @@ public final class ConfigWrites {
                 .setComment(request.getComment())
                 .build();
         return new ConfigDeletionChange(caller, context, items, attribution, request.getKeepProtection());
+    }
+
+    public Change<ConfigPurgeResponse> purge(Caller caller, ConfigPurgeRequest request) {
+        return new Purge(context, caller, request);
     }
 
     public Change<ConfigGrayResponse> startGray(Caller caller, ConfigStartGrayRequest sent) {

@@ -14,6 +14,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ContentParser;
@@ -26,7 +27,6 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
-import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -130,7 +130,8 @@ public final class DraftValidation {
                 .build();
         PlaceholderResolver resolver = new PlaceholderResolver(name.namespace(), other -> {
             permissions.require(ConfigPermissions.readPermission(other));
-            if (!other.equals(name) && EntryState.isSecret(context.view().entry(other))) {
+            if (!other.equals(name)
+                    && stored.find(other).filter(ConfigRecord::getSecret).isPresent()) {
                 // Whether a key exists in a secret entry is part of its content.
                 throw new StoreException(ErrorCode.PERMISSION_DENIED, other + " is secret");
             }

@@ -62,10 +62,10 @@ public final class DryRun {
      */
     private ConfigOutcome outcome(
             ConfigKeyspaceReader stored, Publication.Item item, int maxBytes, Map<EntryName, ConfigEntry> versions) {
-        EntryState state = context.view().entry(item.name());
+        EntryState state = release.base(item.name());
         ConfigEntry next = release.next(item, state);
         versions.put(item.name(), next);
-        long before = state == null ? 0 : state.newestNumber();
+        long before = state.newestNumber();
         ConfigOutcome.Builder outcome = ConfigOutcome.newBuilder()
                 .setKey(item.name().toKey())
                 .setPreviousVersion(before)

@@ -180,10 +180,12 @@ public final class OptimisticTxnRunner {
         }
 
         private CompletableFuture<Optional<T>> propose(Command command) {
-            return records.commitAndAwaitViews(command).thenApply(result -> {
-                conflictRevision = result.getRevision();
-                return result.getTxn().getSucceeded() ? Optional.of(change.response(result)) : Optional.empty();
-            });
+            return records.commitAndAwaitViews(command)
+                    .thenCompose(result -> EntryArchiver.after(records, command, result))
+                    .thenApply(result -> {
+                        conflictRevision = result.getRevision();
+                        return result.getTxn().getSucceeded() ? Optional.of(change.response(result)) : Optional.empty();
+                    });
         }
 
         private CompletableFuture<Boolean> pause(int number) {

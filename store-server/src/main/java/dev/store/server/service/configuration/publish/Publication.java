@@ -76,6 +76,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     private final SecretDrafts secrets;
     /** Only a dry run sets it, before it validates the drafts. */
     private AssumedSchemas assumed = AssumedSchemas.NONE;
+    /** Each attempt reads them again, in {@link #prepare}. */
+    private volatile BaseStates bases = BaseStates.NONE;
 
     /** @param keepProtection whether to refuse versions that remove protection, instead of warning about them */
     public Publication(ConfigContext context, Request order, boolean keepProtection) {
@@ -108,13 +110,22 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 .awaitFeatureLevel(order.drafts.stream().map(Item::name))
                 .thenCompose(known -> context.formats()
                         .awaitFeatureLevel(order.drafts.stream().map(Item::draft)))
-                .thenCompose(known -> secrets.prepare(order.drafts));
+                .thenCompose(known -> BaseStates.read(
+                        context, order.drafts.stream().map(Item::name).toList()))
+                .thenCompose(read -> {
+                    bases = read;
+                    return secrets.prepare(order.drafts, read);
+                });
+    }
+
+    EntryState base(EntryName name) {
+        return bases.state(name);
     }
 
     private boolean heavy(Item item) {
-        ConfigEntry kept = kept(context.view().entry(item.name));
+        ConfigEntry kept = kept(base(item.name));
         ConfigType type = DraftFormats.wanted(DraftFormats.inherit(item.draft, kept));
-        return SecretDrafts.isSecret(item, context.view().entry(item.name))
+        return SecretDrafts.isSecret(item, base(item.name))
                 || context.validator().isExpensive(item.name, type, item.draft.getContent());
     }
 
@@ -132,16 +143,16 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         boolean changes = false;
         Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
         for (Item item : order.drafts) {
-            EntryState state = context.view().entry(item.name);
+            EntryState state = base(item.name);
             ConfigEntry next = next(item, state);
             versions.put(item.name, next);
             boolean differs = order.force || differs(state, next);
-            PublishValidator.requireUnchanged(command, item.name, state);
+            bases.claim(command, item.name);
             if (differs) {
                 changes = true;
                 put(command, item.name, state, next, young.getOrDefault(item.name, 1L));
             }
-            long before = state == null ? 0 : state.newestNumber();
+            long before = state.newestNumber();
             unchanged.addOutcomes(ConfigOutcome.newBuilder()
                     .setKey(item.name.toKey())
                     .setVersion(before)

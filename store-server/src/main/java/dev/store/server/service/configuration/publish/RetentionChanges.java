@@ -11,7 +11,7 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.concurrent.CompletableFuture;
 
-/** Stores the retention policy of an entry or group. The next publication of each entry applies it. */
+/** Stores the retention policy of an entry or group. Publications and the retention job apply it. */
 final class RetentionChanges {
     private final ConfigContext context;
 

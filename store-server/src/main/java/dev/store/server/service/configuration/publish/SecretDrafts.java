@@ -41,9 +41,9 @@ final class SecretDrafts {
     }
 
     /** Completes when the drafts can be encrypted and {@linkplain #hasSameContent compared}. */
-    CompletableFuture<?> prepare(List<Publication.Item> items) {
+    CompletableFuture<?> prepare(List<Publication.Item> items, BaseStates bases) {
         List<Publication.Item> secret = items.stream()
-                .filter(item -> isSecret(item, context.view().entry(item.name())))
+                .filter(item -> isSecret(item, bases.state(item.name())))
                 .toList();
         if (secret.isEmpty()) {
             return CompletableFuture.completedFuture(true);
@@ -98,7 +98,7 @@ final class SecretDrafts {
     /** The warnings for an entry that {@link #becomesSecret}. */
     List<String> warnings(EntryName name, @Nullable EntryState state) {
         List<String> warnings = new ArrayList<>();
-        if (state != null) {
+        if (state != null && state.modRevision() != 0) {
             warnings.add(name + ": its earlier versions are deleted, but the log and the backups still hold them"
                     + " unencrypted; change the passwords that they contained");
         }

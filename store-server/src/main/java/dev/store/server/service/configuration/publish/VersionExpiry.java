@@ -4,6 +4,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.read.Reads;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -51,14 +52,18 @@ public final class VersionExpiry {
         return reads.large(LOCAL, keyspace -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(keyspace);
             Map<EntryName, Long> young = new HashMap<>();
-            oldest.forEach((name, notBefore) -> stored.find(name).ifPresent(record -> {
-                long kept = Math.max(1, record.getFirstKept());
-                CurrentVersionFinder inForce = new CurrentVersionFinder(name, notBefore, kept);
-                stored.versions(name, kept, record.getLastVersion(), inForce);
-                young.put(name, inForce.version);
-            }));
+            oldest.forEach((name, notBefore) ->
+                    stored.find(name).ifPresent(record -> young.put(name, currentAt(stored, name, record, notBefore))));
             return young;
         });
+    }
+
+    /** The version that was the newest at a time, or an older one if very many precede it. */
+    public static long currentAt(ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, long atMs) {
+        long kept = Math.max(1, record.getFirstKept());
+        CurrentVersionFinder inForce = new CurrentVersionFinder(name, atMs, kept);
+        stored.versions(name, kept, record.getLastVersion(), inForce);
+        return inForce.version;
     }
 
     /** Scans versions in order to find the one that was current at a given time. */

@@ -11,6 +11,7 @@ import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSearchRequest;
@@ -105,6 +106,9 @@ public final class ConfigPermissions {
 
     public static final MethodPermission<ConfigSetRetentionRequest> SET_RETENTION =
             manage(ConfigSetRetentionRequest::getGroup, ConfigSetRetentionRequest::getName);
+
+    public static final MethodPermission<ConfigPurgeRequest> PURGE =
+            MethodPermission.manage(KIND, request -> entry(request.getKey()));
 
     public static final MethodPermission<ConfigSearchRequest> SEARCH = MethodPermission.readOrFilter(
             KIND, ConfigSearchRequest::getReadableOnly, request -> group(request.getGroup(), ""));

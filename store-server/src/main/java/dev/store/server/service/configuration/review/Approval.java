@@ -20,6 +20,7 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.publish.Publication;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     /** The latest attempt; null if none has found an approvable request, as in the retry of a finished approval. */
     private volatile @Nullable Attempt attempt;
 
-    private record Attempt(StoredRequest request, Change<?> write) {}
+    private record Attempt(StoredRequest request, Map<ByteString, Long> baseRows, Change<?> write) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
         this.context = context;
@@ -50,7 +51,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
             attempt = prepared;
             return prepared.write().plan(revision).thenApply(plan -> {
                 RecordCommand command = plan.command() == null ? RecordCommand.by(caller) : plan.command();
-                prepared.request().requireBase(command);
+                prepared.baseRows().forEach(command::whenModifiedAt);
                 return Plan.of(prepared.request()
                         .close(command, ChangeRequest.State.STATE_APPROVED, caller, decision.getComment()));
             });
@@ -60,7 +61,10 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     private Attempt prepare(KeyspaceView view) {
         StoredRequest request = context.reviewers().find(view, caller, decision.getId());
         context.reviewers().requireApprovable(view, caller, request);
-        return new Attempt(request, context.contents().read(view, request).prepare(context.writes(), caller));
+        return new Attempt(
+                request,
+                request.baseRows(view),
+                context.contents().read(view, request).prepare(context.writes(), caller));
     }
 
     @Override

@@ -66,6 +66,11 @@ final class RequestDiffs {
     }
 
     private void entry(ReviewDiff.Builder diff, EntryName name, long baseVersion) {
+        if (write.change().hasPurge()) {
+            diff.addDetails("Removes the deleted entry with all its versions, its own schema and its own retention.")
+                    .addDetails("The entry cannot be rolled back afterwards.");
+            return;
+        }
         ConfigEntry base = stored.findVersion(name, baseVersion).orElse(null);
         ConfigEntry next = ProposedVersion.of(stored, name, write).orElse(null);
         if ((base == null && baseVersion != 0)

@@ -36,6 +36,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
                         change.getDelete().getDeletionsList().stream()
                                 .map(ConfigDeletion::getKey)
                                 .toList();
+                    case PURGE -> List.of(change.getPurge().getKey());
                     case ROLLBACK -> List.of(change.getRollback().getKey());
                     case START_GRAY ->
                         List.of(
@@ -80,7 +81,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
 
     /** The action that a kind of request needs on each target. */
     static AccessAction action(String kind) {
-        return baseRecord(kind) == RecordKind.CONFIG
+        return baseRecord(kind) == RecordKind.CONFIG && !kind.equals("purge")
                 ? AccessAction.ACCESS_ACTION_WRITE
                 : AccessAction.ACCESS_ACTION_MANAGE;
     }
@@ -114,7 +115,9 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         if (!text("namespace").isEmpty() && !text("namespace").equals(namespace)) {
             throw ConfigRequests.invalid("namespace of the change", text("namespace"), "empty, or " + namespace);
         }
-        if (change.getPublish().getDryRun() || change.getSetSchema().getDryRun()) {
+        if (change.getPublish().getDryRun()
+                || change.getSetSchema().getDryRun()
+                || change.getPurge().getDryRun()) {
             throw ConfigRequests.invalid("dry_run", "true", "false in a change request");
         }
         if (!EmergencyOverride.reason(request).isEmpty()) {
@@ -128,6 +131,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         return switch (change.getWriteCase()) {
             case PUBLISH -> writes.publish(caller, change.getPublish());
             case DELETE -> writes.delete(caller, change.getDelete());
+            case PURGE -> writes.purge(caller, change.getPurge());
             case ROLLBACK -> writes.rollback(caller, change.getRollback());
             case START_GRAY -> writes.startGray(caller, change.getStartGray());
             case PROMOTE_GRAY -> writes.promoteGray(caller, change.getPromoteGray());

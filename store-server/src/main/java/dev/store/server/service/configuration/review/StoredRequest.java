@@ -23,9 +23,13 @@ import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.StoredHead;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -93,6 +97,12 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
 
     /** The revision at which the record that a kind of request changes was last written; 0 if there is none. */
     static long baseRevision(KeyspaceView view, String kind, EntryName target) {
+        if (RequestedWrite.baseRecord(kind) == RecordKind.CONFIG) {
+            return new ConfigKeyspaceReader(view)
+                    .head(target)
+                    .map(StoredHead::revision)
+                    .orElse(0L);
+        }
         return view.get(Scope.records(target.namespace()).key(target.key(RequestedWrite.baseRecord(kind))), 0)
                 .map(KeyRecord::modRevision)
                 .orElse(0L);
@@ -133,12 +143,26 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
                 .findFirst();
     }
 
-    /** Makes a command conditional on the targets being as they were when the request was submitted. */
-    void requireBase(RecordCommand command) {
-        List<EntryName> targets = targets();
-        for (int i = 0; i < targets.size(); i++) {
-            command.whenModifiedAt(targets.get(i).key(RequestedWrite.baseRecord(kind())), record.getBaseRevisions(i));
+    /** The modification revision of each row that can hold a target, by key; 0 for a row that does not exist. */
+    Map<ByteString, Long> baseRows(KeyspaceView view) {
+        Map<ByteString, Long> rows = new LinkedHashMap<>();
+        for (EntryName target : targets()) {
+            for (ByteString key : baseKeys(kind(), target)) {
+                rows.put(
+                        key,
+                        view.get(Scope.records(namespace).key(key), 0)
+                                .map(KeyRecord::modRevision)
+                                .orElse(0L));
+            }
         }
+        return rows;
+    }
+
+    static List<ByteString> baseKeys(String kind, EntryName target) {
+        RecordKind base = RequestedWrite.baseRecord(kind);
+        return base == RecordKind.CONFIG
+                ? List.of(target.key(base), target.key(RecordKind.CONFIG_DELETED))
+                : List.of(target.key(base));
     }
 
     /** Fails unless the request is open. */

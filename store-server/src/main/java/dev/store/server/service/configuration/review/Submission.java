@@ -14,6 +14,7 @@ import dev.store.raft.v1.ChangeRequestRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.VersionFloors;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.request.EntryName;
@@ -52,17 +53,22 @@ final class Submission implements Change<ReviewSubmitResponse> {
     private RecordCommand store(KeyspaceView view, long checked) {
         List<StoredRequest> all = StoredRequest.all(view, caller.namespace());
         requireRoom(all.stream().filter(StoredRequest::isOpen).toList());
-        // Only a newer request deletes an old one, so the highest id is always stored.
-        long next = all.isEmpty() ? 1 : all.get(all.size() - 1).id() + 1;
+        // The highest id is always stored, unless the namespace was deleted.
+        VersionFloors floors = VersionFloors.of(view, caller.namespace());
+        long next = 1
+                + (all.isEmpty()
+                        ? floors.floor(VersionFloors.CHANGE_REQUESTS)
+                        : all.get(all.size() - 1).id());
         // A backup lacks the later requests. Each of them used a revision, so their ids are below the restore's first
         // one.
         long id = Math.max(next, context.config().headers().incarnation().firstRevision());
         RecordCommand command = RecordCommand.by(caller).whenNonePutAfter(StoredRequest.PREFIX, view.revision());
+        floors.requireUnchanged(command);
         ChangeRequestRecord.Builder record = record(id);
         for (ConfigKey key : write.targets()) {
             EntryName target = EntryName.of(caller.namespace(), key);
             // A lagging member would store a request that is stale at once.
-            command.whenNonePutAfter(target.key(RequestedWrite.baseRecord(write.kind())), checked);
+            StoredRequest.baseKeys(write.kind(), target).forEach(base -> command.whenNonePutAfter(base, checked));
             record.addBaseRevisions(StoredRequest.baseRevision(view, write.kind(), target))
                     .getRequestBuilder()
                     .addTargets(ReviewTarget.newBuilder()

@@ -17,9 +17,13 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.service.configuration.request.EntryName;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads configuration from one keyspace view: old versions, and content that the in-memory view does not hold. */
@@ -42,21 +46,53 @@ public final class ConfigKeyspaceReader {
         return revision == 0 ? view.revision() : revision;
     }
 
-    /** The record of an entry. Fails with {@code CONFIG_NOT_FOUND} if the entry has never existed. */
+    /** The record of an entry. Fails with {@code CONFIG_NOT_FOUND} if the entry has never existed or was purged. */
     public ConfigRecord entry(EntryName name) {
         return find(name).orElseThrow(() -> notFound(name));
     }
 
-    /** Whether an entry is secret at the view's own revision, which may be later than the one that is read. */
-    public boolean isSecretNow(EntryName name) {
-        return new ConfigKeyspaceReader(view)
-                .find(name)
-                .filter(ConfigRecord::getSecret)
-                .isPresent();
+    /** Whether an entry has been secret at any time since the revision that is read, even if it has been purged since. */
+    public boolean hasBecomeSecret(EntryName name) {
+        boolean[] secret = {false};
+        view.changes(Scope.records(name.namespace()).key(name.key(RecordKind.CONFIG)), view.revision(), change -> {
+            KeyRecord row = change.current();
+            secret[0] = row != null && parse(name, row).getSecret();
+            return !secret[0] && change.revision() > revision();
+        });
+        return secret[0];
     }
 
     public Optional<ConfigRecord> find(EntryName name) {
-        return row(name, name.key(RecordKind.CONFIG)).map(row -> parse(name, row));
+        return head(name).map(StoredHead::record);
+    }
+
+    /** The head record of a live or deleted entry. */
+    public Optional<StoredHead> head(EntryName name) {
+        return head(name, RecordKind.CONFIG).or(() -> head(name, RecordKind.CONFIG_DELETED));
+    }
+
+    private Optional<StoredHead> head(EntryName name, RecordKind kind) {
+        ByteString key = name.key(kind);
+        return row(name, key).map(row -> StoredHead.of(name.namespace(), key, row));
+    }
+
+    /** The state of an entry that is not live. */
+    public EntryState deletedState(StoredHead head) {
+        EntryVersion deletion = findVersion(head.name(), head.record().getNewestVersion())
+                .map(version -> new EntryVersion(version, true))
+                .orElse(null);
+        return new EntryState(
+                head.name(), head.record(), head.revision(), deletion, null, null, 0, null, head.revision());
+    }
+
+    /** The oldest retained version. The head record has only a lower bound, because the retention job does not rewrite it. */
+    public long oldestVersion(EntryName name, ConfigRecord record) {
+        long[] oldest = {record.getLastVersion()};
+        versions(name, record.getFirstKept(), record.getLastVersion(), (number, row) -> {
+            oldest[0] = number;
+            return false;
+        });
+        return oldest[0];
     }
 
     /** A version of an entry. Fails with {@code VERSION_NOT_FOUND} if it never existed or was deleted by retention. */
@@ -116,22 +152,56 @@ public final class ConfigKeyspaceReader {
 
     /**
      * Scans the entries of a group that follow {@code after}, until the reader returns false. An empty group means all
-     * groups.
+     * groups. Archived entries are left out.
      */
     public void entries(
             String namespace, String group, @Nullable EntryName after, BiPredicate<EntryName, ConfigRecord> reader) {
-        ByteString prefix = group.isEmpty() ? RecordKey.of(RecordKind.CONFIG) : RecordKey.of(RecordKind.CONFIG, group);
-        ByteString start = after == null ? prefix : KeyRange.successor(after.key(RecordKind.CONFIG));
-        if (ByteString.unsignedLexicographicalComparator().compare(start, prefix) < 0) {
-            start = prefix;
+        entries(namespace, group, after, false, head -> reader.test(head.name(), head.record()));
+    }
+
+    /** Like the other overload, but can merge the archived entries into the order. */
+    public void entries(
+            String namespace,
+            String group,
+            @Nullable EntryName after,
+            boolean withArchived,
+            Predicate<StoredHead> reader) {
+        try (KeyspaceView.KeyCursor current = heads(RecordKind.CONFIG, namespace, group, after);
+                KeyspaceView.KeyCursor archived =
+                        withArchived ? heads(RecordKind.CONFIG_DELETED, namespace, group, after) : null) {
+            StoredHead left = next(namespace, current);
+            StoredHead right = next(namespace, archived);
+            boolean more = true;
+            while (more) {
+                if (left != null && (right == null || left.name().compareTo(right.name()) < 0)) {
+                    more = reader.test(left);
+                    left = next(namespace, current);
+                } else {
+                    more = right != null && reader.test(right);
+                    right = more ? next(namespace, archived) : null;
+                }
+            }
         }
+    }
+
+    /** Returns null if no entry of the group can follow {@code after}. */
+    private KeyspaceView.@Nullable KeyCursor heads(
+            RecordKind kind, String namespace, String group, @Nullable EntryName after) {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        ByteString prefix = group.isEmpty() ? RecordKey.of(kind) : RecordKey.of(kind, group);
+        ByteString start =
+                after == null ? prefix : Collections.max(List.of(prefix, KeyRange.successor(after.key(kind))), order);
         ByteString end = KeyRange.successor(prefix);
-        if (ByteString.unsignedLexicographicalComparator().compare(start, end) < 0) {
-            scan(namespace, start, end, (key, row) -> {
-                EntryName name = EntryName.of(namespace, key);
-                return reader.test(name, parse(name, row));
-            });
-        }
+        Scope scope = Scope.records(namespace);
+        return order.compare(start, end) < 0
+                ? view.scan(new KeyRange(scope.key(start), scope.key(end)), revision)
+                : null;
+    }
+
+    private static @Nullable StoredHead next(String namespace, KeyspaceView.@Nullable KeyCursor heads) {
+        return heads != null && heads.next()
+                ? StoredHead.of(namespace, ScopedKey.key(heads.scopedKey()), heads.keyRecord())
+                : null;
     }
 
     private void scan(String namespace, ByteString start, ByteString end, BiPredicate<ByteString, KeyRecord> reader) {
@@ -145,7 +215,8 @@ public final class ConfigKeyspaceReader {
         }
     }
 
-    private Optional<KeyRecord> row(EntryName name, ByteString key) {
+    /** Any record in the namespace of an entry. */
+    public Optional<KeyRecord> row(EntryName name, ByteString key) {
         return view.get(Scope.records(name.namespace()).key(key), revision);
     }
 
@@ -178,11 +249,12 @@ public final class ConfigKeyspaceReader {
 
     private StoreException versionNotFound(EntryName name, long number) {
         ConfigRecord record = entry(name);
+        long oldest = oldestVersion(name, record);
         return new StoreException(
                 ErrorCode.VERSION_NOT_FOUND,
-                "version: " + number + " of " + name + " (expected: " + Math.max(1, record.getFirstKept()) + " to "
-                        + record.getLastVersion() + ", the retained versions)",
-                Map.of("first_kept", String.valueOf(Math.max(1, record.getFirstKept()))),
+                "version: " + number + " of " + name + " (expected: " + oldest + " to " + record.getLastVersion()
+                        + ", the retained versions)",
+                Map.of("first_kept", String.valueOf(oldest)),
                 null);
     }
 }

@@ -29,8 +29,8 @@ final class ConfigMemory {
         budget.setHeldBytes(bytes);
     }
 
-    void replaced(@Nullable EntryState before, EntryState after) {
-        add(of(after) - (before == null ? 0 : of(before)));
+    void replaced(@Nullable EntryState before, @Nullable EntryState after) {
+        add((after == null ? 0 : of(after)) - (before == null ? 0 : of(before)));
     }
 
     void replaced(@Nullable AttachedSchema before, @Nullable AttachedSchema after) {

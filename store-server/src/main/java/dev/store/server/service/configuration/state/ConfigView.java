@@ -10,6 +10,7 @@ import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
+import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ViewMemory;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory view of the newest version, canary release, schema and retention of every entry. It serves reads,
- * publication checks and subscribers. Old versions are only in the keyspace.
+ * publication checks and subscribers. Old versions and deleted entries are only in the keyspace.
  *
  * <p>Content is cached up to a byte limit, and otherwise read from the keyspace on demand.
  */
@@ -81,7 +82,7 @@ public final class ConfigView implements RecordView {
         this.maxHeldBytes = maxHeldBytes;
     }
 
-    /** The state of an entry; null if it has never existed. */
+    /** The state of an entry; null unless it is {@linkplain EntryState#isLive live}. */
     public @Nullable EntryState entry(EntryName name) {
         return current.entries.get(name);
     }
@@ -91,7 +92,7 @@ public final class ConfigView implements RecordView {
         return current.entries.tailMap(after, inclusive);
     }
 
-    /** A live view of all entries, including deleted ones. */
+    /** A live view of all entries. */
     public Collection<EntryState> entries() {
         return current.entries.values();
     }
@@ -156,10 +157,14 @@ public final class ConfigView implements RecordView {
 
     @Override
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
-        // Keys are sorted by the letter of their kind: entries, then canary releases, then versions.
+        // The head record of an entry comes first, then its versions, and later its canary release.
         switch (kind) {
             case CONFIG -> {
                 EntryName name = EntryName.of(namespace, key);
+                ConfigRecord head = ConfigKeyspaceReader.parse(name, present);
+                if (!ConfigHeads.isLive(head)) {
+                    return;
+                }
                 EntryState known = unchanged(name, present);
                 if (known != null) {
                     loading.heldBytes += bytes(known);
@@ -170,7 +175,7 @@ public final class ConfigView implements RecordView {
                                 ? known
                                 : new EntryState(
                                         name,
-                                        ConfigKeyspaceReader.parse(name, present),
+                                        head,
                                         present.modRevision(),
                                         null,
                                         null,
@@ -183,7 +188,7 @@ public final class ConfigView implements RecordView {
                 EntryName name = EntryName.of(namespace, key);
                 EntryState before = Objects.requireNonNull(loading.entries.get(name), "entry of a canary release");
                 if (!isReused(before)) {
-                    loading.entries.put(name, withCanary(before, present, null, present.modRevision()));
+                    loading.entries.put(name, withCanary(before, present, before.canary(), present.modRevision()));
                 }
             }
             case CONFIG_VERSION -> loadVersion(EntryName.of(namespace, key), RecordKey.number(key), present);
@@ -264,7 +269,10 @@ public final class ConfigView implements RecordView {
             switch (change.kind()) {
                 case CONFIG -> {
                     entries.put(name, change);
-                    touched.add(name);
+                    // Subscribers already know of a deletion when its head record is archived.
+                    if (change.current() != null || current.entries.containsKey(name)) {
+                        touched.add(name);
+                    }
                 }
                 case CONFIG_GRAY -> {
                     grays.put(name, change);
@@ -293,10 +301,10 @@ public final class ConfigView implements RecordView {
         List<EntryState> states = new ArrayList<>(touched.size());
         for (EntryName name : touched) {
             EntryState after = changed(at, name, entries.get(name), grays.get(name), versions);
-            EntryState before = current.entries.put(name, after);
+            EntryState before = after.isLive() ? current.entries.put(name, after) : current.entries.remove(name);
             account(before, after);
             // Count the state as stored, which may be without its content.
-            memory.replaced(before, Objects.requireNonNull(current.entries.get(name)));
+            memory.replaced(before, current.entries.get(name));
             states.add(after);
         }
         revision = at;
@@ -315,19 +323,26 @@ public final class ConfigView implements RecordView {
         ConfigRecord record;
         long modRevision;
         if (entry != null) {
-            record = ConfigKeyspaceReader.parse(
-                    name, Objects.requireNonNull(entry.current(), "an entry is never removed"));
+            KeyRecord row = entry.current();
+            if (row == null) {
+                return EntryState.none(name);
+            }
+            record = ConfigKeyspaceReader.parse(name, row);
             modRevision = at;
         } else {
             EntryState known = Objects.requireNonNull(before, "entry of a canary release");
             record = known.record();
             modRevision = known.modRevision();
         }
+        // A canary release can start on a deleted entry, which the view has dropped.
+        boolean returns = before == null && record.getDeleted();
         EntryState after = new EntryState(
                 name,
                 record,
                 modRevision,
-                version(name, record.getNewestVersion(), before, versions),
+                returns
+                        ? EntryVersion.storedDeletion(name, record.getNewestVersion())
+                        : version(name, record.getNewestVersion(), before, versions),
                 version(name, record.getGrayVersion(), before, versions),
                 before == null ? null : before.canaryRecord(),
                 before == null ? 0 : before.canaryModRevision(),

@@ -5,6 +5,7 @@ import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.canary.CanaryRule;
+import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,14 @@ public record EntryState(
         @Nullable CanaryRule rule,
         long revision) {
 
-    /** The state of an entry that this member has never seen. */
+    /** The state of an entry that never existed, or was purged. */
     public static EntryState none(EntryName name) {
         return new EntryState(name, ConfigRecord.getDefaultInstance(), 0, null, null, null, 0, null, 0);
+    }
+
+    /** Whether any client can get the entry. Only such entries are in the view. */
+    public boolean isLive() {
+        return ConfigHeads.isLive(record);
     }
 
     /** The version that an instance should get; null if the entry does not exist for it yet. */

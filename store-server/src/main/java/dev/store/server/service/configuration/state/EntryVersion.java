@@ -38,6 +38,17 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                 : this;
     }
 
+    /** Stands for a deletion that is only in the keyspace. */
+    static EntryVersion storedDeletion(EntryName name, long number) {
+        return new EntryVersion(
+                ConfigEntry.newBuilder()
+                        .setKey(name.toKey())
+                        .setVersion(number)
+                        .setDeleted(true)
+                        .build(),
+                false);
+    }
+
     /** Returns a copy with the canary flag set or cleared. */
     EntryVersion withCanary(boolean withCanary) {
         return entry.getGray() == withCanary

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +66,10 @@ public final class ConfigDelivery extends Subscription {
         CompletableFuture<Long> fresh = request.getSerializable()
                 ? context.reached(request.getAtLeastRevision())
                 : context.fresh(request.getAtLeastRevision());
-        await(fresh, () -> {
-            if (made.isAheadOf(context.view())) {
+        CompletableFuture<List<EntryState>> missing =
+                fresh.thenCompose(revision -> context.deletedStates(made.missingFrom(context.view()), revision));
+        await(missing, () -> {
+            if (made.isAheadOf(context.view(), missing.join())) {
                 // Either this member lags behind the previous one, or the known versions are gone. A linearizable read
                 // tells which.
                 CompletableFuture<Long> newest = context.newest();
@@ -83,8 +86,19 @@ public final class ConfigDelivery extends Subscription {
             context.subscriptions().add(made);
             subscriber = made;
             reached = Math.max(revision, startRevision);
-            states = made.currentStates(context.view()).iterator();
+            takeCurrentStates(made);
         });
+    }
+
+    /** Continues with the states at the revision {@code reached}. The view must be locked. */
+    private void takeCurrentStates(ConfigSubscriberState running) {
+        List<EntryState> live = running.currentStates(context.view());
+        CompletableFuture<List<EntryState>> deleted =
+                context.deletedStates(running.missingFrom(context.view()), reached);
+        await(
+                deleted,
+                () -> states =
+                        Stream.concat(live.stream(), deleted.join().stream()).iterator());
     }
 
     @Override
@@ -109,8 +123,7 @@ public final class ConfigDelivery extends Subscription {
             throw ConfigRequests.invalid("request", "ack", "a start request before any ack");
         }
         ConfigRequests.entry(running.namespace(), ack.getKey());
-        Long sent = running.knownVersion(EntryName.of(running.namespace(), ack.getKey()));
-        if (sent == null || ack.getVersion() <= 0) {
+        if (!running.mayAcknowledge(EntryName.of(running.namespace(), ack.getKey())) || ack.getVersion() <= 0) {
             throw ConfigRequests.invalid(
                     "ack",
                     ack.getKey().getGroup() + "/" + ack.getKey().getName() + " version " + ack.getVersion(),
@@ -169,7 +182,7 @@ public final class ConfigDelivery extends Subscription {
             context.view().withStableState(revision -> {
                 // The current state includes the changes queued meanwhile. They are recognized as already sent later.
                 reached = Math.max(reached, revision);
-                states = running.currentStates(context.view()).iterator();
+                takeCurrentStates(running);
             });
             return true;
         }
@@ -190,6 +203,7 @@ public final class ConfigDelivery extends Subscription {
         DeliveryPlan plan = EntryState.isSecret(state) && !admitsSecret(running, state.name())
                 ? DeliveryPlan.absent(known)
                 : DeliveryPlan.of(state, running.instance(), known, occasion);
+        running.track(state);
         if (plan.nothing()) {
             return;
         }
@@ -206,8 +220,7 @@ public final class ConfigDelivery extends Subscription {
                     kind));
             return;
         }
-        boolean inMemory = version.cached() || version.entry().getSizeBytes() == 0;
-        if (plan.from() == 0 && inMemory && !version.entry().getMasked()) {
+        if (plan.from() == 0 && version.cached() && !version.entry().getMasked()) {
             ready.add(change(running, version.entry(), kind));
             return;
         }

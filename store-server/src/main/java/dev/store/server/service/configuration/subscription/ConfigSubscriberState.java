@@ -13,12 +13,13 @@ import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ final class ConfigSubscriberState {
 
     private static final String WITHHELD =
             "rejected; the reason is withheld because this subscriber reads secret entries (see its own log)";
+
+    /** How many deleted entries of subscribed groups keep their rollout status. */
+    private static final int MAX_DELETED = Limits.CONFIG_RELEASE_ENTRIES;
 
     private record Running(long version, long atMs, String failure) {}
 
@@ -50,9 +54,14 @@ final class ConfigSubscriberState {
     /** Whether the subscriber has a secret. Its error messages could quote it, also those about other entries. */
     private volatile boolean holdsSecret;
 
+    /** The version that was last sent, or else the one that the subscriber reported at the start. */
     private final Map<EntryName, Long> sent = new ConcurrentHashMap<>(1);
+
     private final Map<EntryName, Running> running = new ConcurrentHashMap<>(1);
-    private final Map<EntryName, Long> known = new HashMap<>(2);
+    /** The deleted entries in those maps that only a group covers, oldest first. Only the send loop uses it. */
+    private final Set<EntryName> deleted = new LinkedHashSet<>(0);
+
+    private volatile boolean droppedDeleted;
 
     /**
      * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
@@ -83,7 +92,7 @@ final class ConfigSubscriberState {
             // Permissions were checked for the subscribed names only. A reaction to any other would reveal whether it
             // exists.
             if (covers(name)) {
-                known.put(name, version.getVersion());
+                sent.put(name, version.getVersion());
             }
         }
     }
@@ -118,11 +127,7 @@ final class ConfigSubscriberState {
         return withJson;
     }
 
-    /**
-     * The current states of all subscribed entries. It includes an empty state for each entry that the subscriber knows
-     * but the view does not. A deleted entry leaves a tombstone, but an entry that was lost by restoring an older
-     * backup leaves nothing.
-     */
+    /** The current states of all subscribed entries that are live. */
     List<EntryState> currentStates(ConfigView view) {
         List<EntryState> states = new ArrayList<>();
         for (EntryName group : groups) {
@@ -142,32 +147,53 @@ final class ConfigSubscriberState {
                 states.add(state);
             }
         }
-        known.keySet().stream()
-                .filter(name -> view.entry(name) == null)
-                .forEach(name -> states.add(EntryState.none(name)));
         return states;
     }
 
+    /** The entries that the subscriber knows but the view does not: deleted, purged, lost in a restore, or not applied here yet. */
+    List<EntryName> missingFrom(ConfigView view) {
+        return sent.keySet().stream()
+                .filter(name -> view.entry(name) == null)
+                .sorted()
+                .toList();
+    }
+
     /** Whether the subscriber has versions, received from another member, that this view has not seen. */
-    boolean isAheadOf(ConfigView view) {
-        for (Map.Entry<EntryName, Long> version : known.entrySet()) {
-            EntryState state = view.entry(version.getKey());
-            if (state == null || state.record().getNewestVersion() < version.getValue()) {
-                return true;
-            }
-        }
-        return false;
+    boolean isAheadOf(ConfigView view, List<EntryState> missing) {
+        return Stream.concat(
+                        missing.stream(), sent.keySet().stream().flatMap(name -> Stream.ofNullable(view.entry(name))))
+                .anyMatch(state -> state.record().getNewestVersion() < sent.getOrDefault(state.name(), 0L));
     }
 
     /** The version that was last sent, or else the one that the subscriber reported at the start; null if none. */
     @Nullable
     Long knownVersion(EntryName name) {
-        Long version = sent.get(name);
-        return version != null ? version : known.get(name);
+        return sent.get(name);
     }
 
     void sent(EntryName name, long version) {
         sent.put(name, version);
+    }
+
+    /** Notes whether an entry is deleted, and drops the oldest deleted one, so that names that come and go do not accumulate. */
+    void track(EntryState state) {
+        EntryName name = state.name();
+        deleted.remove(name);
+        if (!state.isLive() && !entries.contains(name) && sent.containsKey(name)) {
+            deleted.add(name);
+        }
+        if (deleted.size() > MAX_DELETED) {
+            EntryName oldest = deleted.iterator().next();
+            droppedDeleted = true;
+            deleted.remove(oldest);
+            sent.remove(oldest);
+            running.remove(oldest);
+        }
+    }
+
+    /** Whether the subscriber may acknowledge an entry: it was sent, or may have been sent and dropped. */
+    boolean mayAcknowledge(EntryName name) {
+        return sent.containsKey(name) || (droppedDeleted && covers(name));
     }
 
     void offer(long revision, List<EntryState> states) {

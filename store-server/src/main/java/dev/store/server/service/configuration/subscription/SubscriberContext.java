@@ -14,6 +14,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,22 @@ public record SubscriberContext(
     /** Completes once the view shows every write that was acknowledged before the call. */
     CompletableFuture<Long> newest() {
         return records.fresh(ReadOptions.getDefaultInstance());
+    }
+
+    /** Reads the states that entries had at a revision at which they were not in the view. */
+    CompletableFuture<List<EntryState>> deletedStates(List<EntryName> names, long revision) {
+        if (names.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return records.reads().large(serializable(revision), view -> {
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view, Math.max(revision, view.compactRevision()));
+            return names.stream()
+                    .map(name -> stored.head(name)
+                            .filter(head -> !head.isLive())
+                            .map(stored::deletedState)
+                            .orElse(EntryState.none(name)))
+                    .toList();
+        });
     }
 
     /**

@@ -44,9 +44,12 @@ public final class Subscriptions implements ConfigView.Listener {
 
     /** Records that a subscriber has applied or rejected a version. */
     void acknowledged(ConfigSubscriberState subscriber, ConfigAck ack, long atMs) {
+        EntryName name = EntryName.of(subscriber.namespace(), ack.getKey());
+        if (subscriber.knownVersion(name) == null) {
+            return;
+        }
         subscriber.acknowledged(ack, atMs);
         if (!ack.getFailure().isEmpty()) {
-            EntryName name = EntryName.of(subscriber.namespace(), ack.getKey());
             // The rollout status has the failure in the form that others may see.
             ConfigReceipt status = subscriber.rolloutStatus(name);
             ConfigInstance instance = status.getInstance();
@@ -141,7 +144,7 @@ public final class Subscriptions implements ConfigView.Listener {
         List<ConfigSubscriberState> own = subscribers(name).stream()
                 .filter(subscriber -> subscriber.instance().id().equals(request.getInstanceId())
                         && subscriber.principal().equals(principal)
-                        && subscriber.knownVersion(name) != null)
+                        && subscriber.mayAcknowledge(name))
                 .toList();
         own.forEach(subscriber -> acknowledged(subscriber, request.getAck(), atMs));
         return !own.isEmpty();

@@ -1,6 +1,5 @@
 package dev.store.server.service.maintenance.compaction;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.MemberRole;
@@ -8,9 +7,9 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.keyspace.History;
-import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.Compact;
+import dev.store.server.core.records.TrustedClock;
 import dev.store.server.settings.HistorySettings;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +32,6 @@ public final class AutoCompaction {
 
     /** The tolerated clock skew between members. A larger difference means that one clock is wrong. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
-
-    private static final KeyRange EVERYTHING =
-            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
 
     private final Replica replica;
     private final LongSupplier nanoTime;
@@ -70,7 +66,7 @@ public final class AutoCompaction {
             // Followers track time too, because this member may become the leader.
             History history = replica.history();
             long nanos = nanoTime.getAsLong();
-            long newestMs = newestMs(history);
+            long newestMs = TrustedClock.newestMs(history);
             long seenOld = timeline.observe(history.currentRevision(), nanos);
             long creditedMs = trustedClock.advance(newestMs, leads, nanos);
             warnIfAhead(info, newestMs);
@@ -85,14 +81,6 @@ public final class AutoCompaction {
         if (target > proposed) {
             propose(info, target);
         }
-    }
-
-    private static long newestMs(History history) {
-        long newest = history.currentRevision();
-        return history.read(newest, newest, EVERYTHING, 1, false).revisions().stream()
-                .mapToLong(revision -> revision.events().get(0).atMs())
-                .findFirst()
-                .orElse(0);
     }
 
     /** Warns about a future timestamp. Only members with a correct clock can notice it. */

@@ -1,5 +1,8 @@
-package dev.store.server.service.maintenance.compaction;
+package dev.store.server.core.records;
 
+import com.google.protobuf.ByteString;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyRange;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -9,7 +12,10 @@ import java.util.concurrent.TimeUnit;
  * <p>A clock without a battery may start years ahead, and trusting it would compact all history at once. Ignoring time
  * that no member observed only keeps some history longer.
  */
-final class TrustedClock {
+public final class TrustedClock {
+    private static final KeyRange EVERYTHING =
+            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
+
     private long creditedMs;
     private long atNanos;
     private boolean begun;
@@ -22,7 +28,7 @@ final class TrustedClock {
      * @param nanos monotonic time
      * @return milliseconds since the epoch
      */
-    long advance(long newestMs, boolean ownStamps, long nanos) {
+    public long advance(long newestMs, boolean ownStamps, long nanos) {
         if (begun) {
             long passedMs = TimeUnit.NANOSECONDS.toMillis(nanos - atNanos);
             creditedMs += passedMs;
@@ -36,5 +42,14 @@ final class TrustedClock {
         }
         begun = true;
         return creditedMs;
+    }
+
+    /** The timestamp of the newest revision; 0 if there is none. */
+    public static long newestMs(History history) {
+        long newest = history.currentRevision();
+        return history.read(newest, newest, EVERYTHING, 1, false).revisions().stream()
+                .mapToLong(revision -> revision.events().get(0).atMs())
+                .findFirst()
+                .orElse(0);
     }
 }

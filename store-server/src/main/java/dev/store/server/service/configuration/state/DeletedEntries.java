@@ -1,0 +1,59 @@
+package dev.store.server.service.configuration.state;
+
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.DeletedConfigRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.records.VersionFloors;
+import dev.store.server.service.configuration.request.EntryName;
+
+/**
+ * Plans the steps that follow the deletion of an entry, from feature level 11.
+ *
+ * <ol>
+ *   <li><b>Archiving</b> moves the head record to a kind of its own, which lists, searches and a start do not read. It also takes
+ *       the versions out of the namespace's usage. It is a separate transaction, so that it works alike for a deletion, an aborted
+ *       first canary release, and entries that an older version of Store has deleted.
+ *   <li><b>Purging</b> removes the head record, the versions and the entry's own retention policy.
+ * </ol>
+ */
+public final class DeletedEntries {
+    /** The caller that archives entries and applies the retention. */
+    public static final Caller JOB = Caller.job("retention");
+
+    private DeletedEntries() {}
+
+    /** Archives an entry, or updates its archived record after the command has deleted the versions before {@code firstKept}. */
+    public static void archive(RecordCommand command, ConfigKeyspaceReader stored, StoredHead head, long firstKept) {
+        EntryName name = head.name();
+        long oldest = stored.oldestVersion(name, head.record());
+        // Retention deletes the oldest version first, so the totals are right as long as that one exists.
+        head.requireUnchanged(command)
+                .whenPresent(name.versionKey(oldest))
+                .delete(name.key(RecordKind.CONFIG))
+                .put(name.key(RecordKind.CONFIG_DELETED), summarize(stored, head, Math.max(oldest, firstKept)));
+    }
+
+    /** The archived record of an entry, with the totals of its versions from {@code firstKept} on. */
+    public static DeletedConfigRecord summarize(ConfigKeyspaceReader stored, StoredHead head, long firstKept) {
+        DeletedConfigRecord.Builder totals = DeletedConfigRecord.newBuilder()
+                .setHead(head.record().toBuilder().setFirstKept(firstKept))
+                .setHeadRevision(head.revision());
+        int keyBytes = head.name().versionKey(0).size();
+        stored.versions(head.name(), firstKept, head.record().getLastVersion(), (number, row) -> {
+            totals.setVersions(totals.getVersions() + 1)
+                    .setBytes(totals.getBytes() + keyBytes + row.value().size());
+            return true;
+        });
+        return totals.build();
+    }
+
+    /** Deletes an entry's versions, retention policy and head record, in this order. The caller must write the floors. */
+    public static void purge(RecordCommand command, StoredHead head, VersionFloors floors) {
+        floors.raise(head.name().toString(), head.record().getLastVersion());
+        head.requireUnchanged(command)
+                .deleteAll(head.name().key(RecordKind.CONFIG_VERSION))
+                .delete(head.name().key(RecordKind.CONFIG_POLICY))
+                .delete(head.key());
+    }
+}
