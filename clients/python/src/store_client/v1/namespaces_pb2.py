@@ -14,7 +14,7 @@ _sym_db = _symbol_database.Default()
 from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19store/v1/namespaces.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\"5\n\x15ListNamespacesRequest\x12\r\n\x05\x61\x66ter\x18\x01 \x01(\t\x12\r\n\x05limit\x18\x02 \x01(\x05\"d\n\x16ListNamespacesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x12\n\nnamespaces\x18\x02 \x03(\t\x12\x0c\n\x04more\x18\x03 \x01(\x08\x32W\n\nNamespaces\x12I\n\x04List\x12\x1f.store.v1.ListNamespacesRequest\x1a .store.v1.ListNamespacesResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19store/v1/namespaces.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\"5\n\x15ListNamespacesRequest\x12\r\n\x05\x61\x66ter\x18\x01 \x01(\t\x12\r\n\x05limit\x18\x02 \x01(\x05\"d\n\x16ListNamespacesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x12\n\nnamespaces\x18\x02 \x03(\t\x12\x0c\n\x04more\x18\x03 \x01(\x08\"i\n\x16\x44\x65leteNamespaceRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0f\n\x07\x64ry_run\x18\x02 \x01(\x08\x12\x12\n\nkeep_quota\x18\x03 \x01(\x08\x12\x17\n\x0foverride_reason\x18\x0f \x01(\t\"\x9e\x01\n\x17\x44\x65leteNamespaceResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04\x64one\x18\x02 \x01(\x08\x12\r\n\x05items\x18\x03 \x01(\x03\x12,\n\x08\x63ontents\x18\x04 \x03(\x0b\x32\x1a.store.v1.NamespaceContent\x12\x0e\n\x06in_use\x18\x05 \x01(\x08\"/\n\x10NamespaceContent\x12\x0c\n\x04kind\x18\x01 \x01(\t\x12\r\n\x05\x63ount\x18\x02 \x01(\x03\x32\xa6\x01\n\nNamespaces\x12I\n\x04List\x12\x1f.store.v1.ListNamespacesRequest\x1a .store.v1.ListNamespacesResponse\x12M\n\x06\x44\x65lete\x12 .store.v1.DeleteNamespaceRequest\x1a!.store.v1.DeleteNamespaceResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.namespaces_pb2', globals())
@@ -26,6 +26,12 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _LISTNAMESPACESREQUEST._serialized_end=115
   _LISTNAMESPACESRESPONSE._serialized_start=117
   _LISTNAMESPACESRESPONSE._serialized_end=217
-  _NAMESPACES._serialized_start=219
-  _NAMESPACES._serialized_end=306
+  _DELETENAMESPACEREQUEST._serialized_start=219
+  _DELETENAMESPACEREQUEST._serialized_end=324
+  _DELETENAMESPACERESPONSE._serialized_start=327
+  _DELETENAMESPACERESPONSE._serialized_end=485
+  _NAMESPACECONTENT._serialized_start=487
+  _NAMESPACECONTENT._serialized_end=534
+  _NAMESPACES._serialized_start=537
+  _NAMESPACES._serialized_end=703
 # @@protoc_insertion_point(module_scope)

@@ -19,6 +19,11 @@ class NamespacesStub(object):
                 request_serializer=store_dot_v1_dot_namespaces__pb2.ListNamespacesRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_namespaces__pb2.ListNamespacesResponse.FromString,
                 )
+        self.Delete = channel.unary_unary(
+                '/store.v1.Namespaces/Delete',
+                request_serializer=store_dot_v1_dot_namespaces__pb2.DeleteNamespaceRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_namespaces__pb2.DeleteNamespaceResponse.FromString,
+                )
 
 
 class NamespacesServicer(object):
@@ -32,6 +37,17 @@ class NamespacesServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Delete(self, request, context):
+        """Deletes the next part of a namespace's data, and at last its approval rules and its quota. Repeat the call until the
+        response has `done`. Clients can still write to the namespace, so give up after a few responses with `in_use`.
+
+        Needs MANAGE on all keys, services, configuration and locks of the namespace. Fails with
+        FAILED_PRECONDITION/APPROVAL_REQUIRED if the namespace has an approval rule that the request does not override.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_NamespacesServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -39,6 +55,11 @@ def add_NamespacesServicer_to_server(servicer, server):
                     servicer.List,
                     request_deserializer=store_dot_v1_dot_namespaces__pb2.ListNamespacesRequest.FromString,
                     response_serializer=store_dot_v1_dot_namespaces__pb2.ListNamespacesResponse.SerializeToString,
+            ),
+            'Delete': grpc.unary_unary_rpc_method_handler(
+                    servicer.Delete,
+                    request_deserializer=store_dot_v1_dot_namespaces__pb2.DeleteNamespaceRequest.FromString,
+                    response_serializer=store_dot_v1_dot_namespaces__pb2.DeleteNamespaceResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -64,5 +85,22 @@ class Namespaces(object):
         return grpc.experimental.unary_unary(request, target, '/store.v1.Namespaces/List',
             store_dot_v1_dot_namespaces__pb2.ListNamespacesRequest.SerializeToString,
             store_dot_v1_dot_namespaces__pb2.ListNamespacesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Delete(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Namespaces/Delete',
+            store_dot_v1_dot_namespaces__pb2.DeleteNamespaceRequest.SerializeToString,
+            store_dot_v1_dot_namespaces__pb2.DeleteNamespaceResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -5,10 +5,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The {@code store namespace} command group: list namespaces and their usage, and set quotas. */
+/** The {@code store namespace} command group: list namespaces and their usage, set quotas, and delete namespaces. */
 @Command(
         name = "namespace",
-        header = "List namespaces and their usage, and set quotas.",
+        header = "List namespaces and their usage, set quotas, and delete namespaces.",
         description = "A namespace is created implicitly by its first key.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -26,6 +26,7 @@ public final class NamespaceCommands extends GroupCommand {
     public static CommandLine tree(Context context) {
         return new CommandLine(new NamespaceCommands(context))
                 .addSubcommand(new NamespaceList(context))
-                .addSubcommand(new NamespaceQuota(context));
+                .addSubcommand(new NamespaceQuota(context))
+                .addSubcommand(new NamespaceDelete(context));
     }
 }

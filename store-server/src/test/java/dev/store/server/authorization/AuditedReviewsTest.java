@@ -7,10 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.DeleteNamespaceRequest;
+import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewDecisionRequest;
 import dev.store.api.v1.ReviewGetRequest;
@@ -96,6 +102,29 @@ class AuditedReviewsTest {
                         .isFalse();
             }
         }
+    }
+
+    @Test
+    void purgesAndTheDeletionOfNamespacesAreAdministrativeActions() throws IOException {
+        var config = ConfigGrpc.newBlockingStub(node.permissions().as("root"));
+        ConfigKey entry = config.publish(release(typed("old/a", ConfigType.CONFIG_TYPE_TEXT, "1")))
+                .getOutcomes(0)
+                .getKey();
+        config.delete(ConfigDeleteRequest.newBuilder()
+                .addDeletions(ConfigDeletion.newBuilder().setKey(entry))
+                .build());
+        node.newLines();
+
+        config.purge(ConfigPurgeRequest.newBuilder().setKey(entry).build());
+        NamespacesGrpc.newBlockingStub(node.permissions().as("root"))
+                .delete(DeleteNamespaceRequest.newBuilder()
+                        .setNamespace("preview")
+                        .build());
+
+        assertThat(events("act"))
+                .satisfiesExactly(
+                        line -> assertThat(line.toString()).contains("Config/Purge", "old"),
+                        line -> assertThat(line.toString()).contains("Namespaces/Delete", "preview"));
     }
 
     private static List<JsonNode> events(String event) throws IOException {

@@ -110,6 +110,9 @@ final class Znodes {
         }
         if (stored != null) {
             put(path, Znode.of(stored, before));
+        } else if (Znode.BUILT_IN.containsKey(path)) {
+            // Only the deletion of the namespace removes the records of a built-in node, and it removes both.
+            put(path, Znode.BUILT_IN.get(path));
         } else if (before != null) {
             link(path, Objects.requireNonNull(byPath.remove(path)), false);
         }
@@ -118,7 +121,8 @@ final class Znodes {
     void applyChildren(String path, @Nullable KeyRecord stored) {
         Entry entry = byPath.get(path);
         if (entry != null) {
-            entry.node = entry.node.withChildren(stored);
+            Znode builtIn = stored == null ? Znode.BUILT_IN.get(path) : null;
+            entry.node = builtIn != null ? builtIn : entry.node.withChildren(stored);
         }
     }
 

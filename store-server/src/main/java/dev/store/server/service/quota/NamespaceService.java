@@ -3,6 +3,8 @@ package dev.store.server.service.quota;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.DeleteNamespaceRequest;
+import dev.store.api.v1.DeleteNamespaceResponse;
 import dev.store.api.v1.ListNamespacesRequest;
 import dev.store.api.v1.ListNamespacesResponse;
 import dev.store.api.v1.NamespacesGrpc;
@@ -10,6 +12,8 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
@@ -20,12 +24,13 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.quota.Namespaces;
+import dev.store.server.core.records.FeatureLevelCheck;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@code store.v1.Namespaces} service, which lists the namespaces with data of a kind that the caller may read. */
+/** The {@code store.v1.Namespaces} service, which deletes namespaces, and lists those with data of a kind that the caller may read. */
 final class NamespaceService implements BindableService {
     private static final int MAX_PAGE = 1_000;
 
@@ -37,6 +42,7 @@ final class NamespaceService implements BindableService {
             new Data(AccessKind.ACCESS_KIND_KEYS, ScopedKey.USER_AREA, ByteString.EMPTY),
             Data.records(AccessKind.ACCESS_KIND_SERVICES, RecordKind.SERVICE),
             Data.records(AccessKind.ACCESS_KIND_CONFIGURATION, RecordKind.CONFIG),
+            Data.records(AccessKind.ACCESS_KIND_CONFIGURATION, RecordKind.CONFIG_DELETED),
             Data.records(AccessKind.ACCESS_KIND_CONFIGURATION, RecordKind.CONFIG_SCHEMA),
             Data.records(AccessKind.ACCESS_KIND_LOCKS, RecordKind.LOCK_WAITER),
             Data.records(AccessKind.ACCESS_KIND_LOCKS, RecordKind.BARRIER),
@@ -59,17 +65,33 @@ final class NamespaceService implements BindableService {
         }
     }
 
+    private static final MethodPermission<DeleteNamespaceRequest> DELETE =
+            MethodPermission.<DeleteNamespaceRequest>writes((permissions, caller, request) ->
+                            RequiredPermission.manageAll(caller.namespace()).forEach(permissions::require))
+                    .asAdminAction();
+
     private final ServerContext context;
+    private final FeatureLevelCheck level;
 
     NamespaceService(ServerContext context) {
         this.context = context;
+        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.CLEANUP);
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(NamespacesGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(NamespacesGrpc.getListMethod(), MethodPermission.anyPermission(), this::list)
+                .unary(NamespacesGrpc.getDeleteMethod(), DELETE, this::delete)
                 .bound();
+    }
+
+    private CompletableFuture<DeleteNamespaceResponse> delete(Caller caller, DeleteNamespaceRequest request) {
+        NamespaceDeletion deletion = new NamespaceDeletion(context, caller, request);
+        return level.isReached().thenCompose(reached -> {
+            level.require("the deletion of namespaces");
+            return deletion.run();
+        });
     }
 
     private CompletableFuture<ListNamespacesResponse> list(Caller caller, ListNamespacesRequest request) {

@@ -1,0 +1,90 @@
+package dev.store.server.service.configuration.review;
+
+import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigPurgeRequest;
+import dev.store.api.v1.ConfigRetention;
+import dev.store.api.v1.ConfigSetRetentionRequest;
+import dev.store.api.v1.DeleteNamespaceRequest;
+import dev.store.api.v1.NamespacesGrpc;
+import dev.store.api.v1.ReviewChange;
+import dev.store.server.service.configuration.retention.RetentionSweep;
+import org.junit.jupiter.api.Test;
+
+/** Tests that purges and the deletion of a namespace respect approval rules, and that retention leaves requests valid. */
+class CleanupApprovalTest extends OneReviewNode {
+    @Test
+    void aPurgeNeedsApprovalAndManageButNotWrite() {
+        access.token("olga", "operator", "approver");
+        publishAndDelete();
+        require("pay");
+        ConfigPurgeRequest purge = ConfigPurgeRequest.newBuilder()
+                .setNamespace(namespace)
+                .setKey(key(ENTRY))
+                .build();
+        refused(ErrorCode.APPROVAL_REQUIRED, () -> config("alice").purge(purge));
+        refused(
+                ErrorCode.PERMISSION_DENIED,
+                () -> submit("carol", ReviewChange.newBuilder().setPurge(purge)));
+
+        long id = submit("alice", ReviewChange.newBuilder().setPurge(purge));
+        assertThat(show("olga", id).getDiffs(0).getDetails(0)).startsWith("Removes the deleted entry");
+        review("olga").approve(decision(id));
+
+        refused(ErrorCode.CONFIG_NOT_FOUND, this::history);
+    }
+
+    @Test
+    void aDeletionMakesARequestStaleButRetentionDoesNot() {
+        long before = request("alice", ENTRY, "early");
+        publishAndDelete();
+        long after = request("alice", ENTRY, "late");
+        config("alice")
+                .setRetention(ConfigSetRetentionRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setGroup("pay")
+                        .setRetention(ConfigRetention.newBuilder().setMaxVersions(1))
+                        .build());
+        RetentionSweep.run(node().server().replica(), System.currentTimeMillis());
+        assertThat(history()).hasSize(1);
+
+        refused(ErrorCode.VERSION_CONFLICT, () -> review("bob").approve(decision(before)));
+        assertThat(review("bob").approve(decision(after)).getOutcomes(0).getVersion())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aNamespaceWithRulesIsDeletedOnlyByAnOverrideAndItsRequestIdsContinue() {
+        require("pay");
+        long id = request("alice", ENTRY, "one");
+        refused(ErrorCode.APPROVAL_REQUIRED, () -> deleteNamespace("root", ""));
+        refused(ErrorCode.PERMISSION_DENIED, () -> deleteNamespace("alice", "retired"));
+
+        assertThat(deleteNamespace("root", "retired")).isTrue();
+
+        assertThat(request("alice", ENTRY, "two")).isEqualTo(id + 1);
+    }
+
+    private boolean deleteNamespace(String token, String reason) {
+        return NamespacesGrpc.newBlockingStub(access.as(token))
+                .delete(DeleteNamespaceRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setOverrideReason(reason)
+                        .build())
+                .getDone();
+    }
+
+    private void publishAndDelete() {
+        config("alice").publish(publication(ENTRY, "one").build());
+        config("alice")
+                .delete(ConfigDeleteRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .addDeletions(ConfigDeletion.newBuilder().setKey(key(ENTRY)))
+                        .build());
+    }
+}
