@@ -1,10 +1,14 @@
 package dev.store.server.service.access;
 
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.RevokeTokenRequest;
+import dev.store.server.core.access.ExpiredCredentials;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +55,7 @@ public final class AccessModule implements ServerModule {
         external.refreshKeys();
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
         context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
+        startCredentialExpiry(context);
         context.settings().access().rootPassword().ifPresent(password -> context.threads()
                 .every(BOOTSTRAP_POLL_INTERVAL, "access bootstrap", new AccessBootstrap(context, password)));
         ports.grpc()
@@ -59,5 +64,19 @@ public final class AccessModule implements ServerModule {
                         new PermissionQueries(context.authorizer(), context.headers()),
                         denials,
                         new OidcLogins(external.oidcClients(), context.headers())));
+    }
+
+    private static void startCredentialExpiry(ServerContext context) {
+        ObjLongConsumer<String> audit = (token, revision) -> context.authorizer()
+                .recordAdminAction(
+                        ExpiredCredentials.JOB,
+                        AccessGrpc.getRevokeTokenMethod().getFullMethodName(),
+                        RevokeTokenRequest.newBuilder().setName(token).build(),
+                        revision);
+        ExpiredCredentials expired =
+                new ExpiredCredentials(context.accounts(), context.replica(), ExpiredCredentials.KEPT_TOKENS, audit);
+        context.threads().every(ExpiredCredentials.INTERVAL, "credential expiry", () -> {
+            var unused = expired.run(System.currentTimeMillis(), System.nanoTime());
+        });
     }
 }
