@@ -9,8 +9,11 @@ import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.DeleteNamespaceResponse;
 import dev.store.api.v1.NamespaceContent;
 import dev.store.api.v1.NamespacesGrpc;
+import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,6 +71,26 @@ class CleanupCommandsTest {
         assertThat(List.of(purge.exitCode(), delete.exitCode())).containsOnly(ExitCode.USAGE);
         assertThat(purges).isEmpty();
         assertThat(deletions).hasValue(0);
+    }
+
+    @Test
+    void thePlanIsVisibleBeforeAnythingIsDeleted() {
+        List<Integer> deletionsAtFlush = new ArrayList<>();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (size() > 0) {
+                    deletionsAtFlush.add(deletions.get());
+                }
+            }
+        };
+        Context plain = CommandRun.against(member.endpoint()).context();
+
+        Store.run(
+                new String[] {"namespace", "delete", "shop", "--yes"},
+                new Context(plain.environment(), plain.in(), out, plain.err(), plain.terminal()));
+
+        assertThat(deletionsAtFlush).startsWith(0);
     }
 
     @Test

@@ -61,6 +61,7 @@ public final class ProtectionPrompt {
 
     /** Fails unless {@code --yes} was passed, or the user at the terminal accepts the plan that was shown. */
     public static void confirmPlan(CallCommand command, boolean yes, String target) throws IOException {
+        command.context.out().flush();
         if (yes) {
             return;
         }
