@@ -22,6 +22,14 @@ final class RocksCursor implements RowCursor {
     private final Slice upper;
     private final ReadOptions options;
     private final RocksIterator iterator;
+    private final byte[] from;
+    private final byte[] to;
+
+    /** RocksDB counts skipped tombstones for each thread. */
+    private final Thread opener = Thread.currentThread();
+
+    private final long skippedBefore;
+    private long moves;
     private boolean closed;
 
     /** The caller must have acquired a reference to the store for this cursor. */
@@ -33,6 +41,9 @@ final class RocksCursor implements RowCursor {
             byte[] from,
             byte[] to) {
         this.store = store;
+        this.from = from;
+        this.to = to;
+        this.skippedBefore = store.skippedTombstones();
         this.lower = new Slice(from);
         this.upper = new Slice(to);
         this.options = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
@@ -99,11 +110,15 @@ final class RocksCursor implements RowCursor {
             options.close();
             lower.close();
             upper.close();
+            if (opener.equals(Thread.currentThread())) {
+                store.tombstones().scanned(from, to, moves, store.skippedTombstones() - skippedBefore);
+            }
             store.release();
         }
     }
 
     private boolean valid() {
+        moves++;
         if (iterator.isValid()) {
             return true;
         }

@@ -1,11 +1,18 @@
 package dev.store.raft.storage;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.store.raft.NamedThreads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfContext;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -27,6 +34,18 @@ public final class RocksStore implements OrderedStore {
     private final WriteOptions writeOptions;
     private final RocksReader latest;
     private final Consumer<String> onDamagedRead;
+
+    /** Has a thread only while it works. */
+    private final ExecutorService background = new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new NamedThreads("storage-tombstones"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final TombstoneCompactor tombstones = new TombstoneCompactor(this::reclaim, background, System::nanoTime);
     /** The reference count: one for being open, and one for each snapshot reader and running call. */
     private final AtomicInteger references = new AtomicInteger(1);
 
@@ -161,6 +180,8 @@ public final class RocksStore implements OrderedStore {
         acquire();
         // An exclusive manual compaction would pause RocksDB's automatic compactions until writes stall.
         try (CompactRangeOptions range = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
+            // A file that is only moved to the last level would keep its tombstones.
+            range.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
             db.compactRange(families.of(from, to), from, to, range);
         } catch (RocksDBException e) {
             throw new StorageException("cannot reclaim space", e);
@@ -188,7 +209,24 @@ public final class RocksStore implements OrderedStore {
     @Override
     public void close() {
         if (closed.getAndSet(1) == 0) {
+            // A compaction of tombstones holds a reference, and so the lock on the directory.
+            background.shutdown();
+            if (!background.isTerminated()) {
+                db.cancelAllBackgroundWork(false);
+                Uninterruptibles.awaitTerminationUninterruptibly(background);
+            }
             release();
+        }
+    }
+
+    TombstoneCompactor tombstones() {
+        return tombstones;
+    }
+
+    /** The number of tombstones that the current thread has skipped so far. The caller must hold a reference. */
+    long skippedTombstones() {
+        try (PerfContext counters = db.getPerfContext()) {
+            return counters.getInternalDeleteSkippedCount();
         }
     }
 
