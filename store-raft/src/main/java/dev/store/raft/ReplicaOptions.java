@@ -159,15 +159,17 @@ public record ReplicaOptions(
      * @param logEntriesKept the number of entries retained before the latest snapshot, so that a member that was
      *     briefly offline can catch up from the log
      * @param logBytesKept the maximum size of those entries
+     * @param backup whether as many bytes of older entries stay on disk for the continuous backup
      */
     public record Storage(
             long segmentBytes,
             long snapshotAfterLogBytes,
             Duration snapshotAfter,
             long logEntriesKept,
-            long logBytesKept) {
+            long logBytesKept,
+            boolean backup) {
         public static final Storage DEFAULT =
-                new Storage(4L << 20, 256L << 20, Duration.ofHours(1), 20_000, 256L << 20);
+                new Storage(4L << 20, 256L << 20, Duration.ofHours(1), 20_000, 256L << 20, false);
 
         public Storage {
             if (segmentBytes < 16 << 10 || snapshotAfterLogBytes < 16 << 10 || logEntriesKept < 0 || logBytesKept < 0) {
@@ -177,9 +179,9 @@ public record ReplicaOptions(
             }
         }
 
-        /** Uses the default for {@code logBytesKept}. */
+        /** Uses the default for {@code logBytesKept}, and keeps nothing for a backup. */
         public Storage(long segmentBytes, long snapshotAfterLogBytes, Duration snapshotAfter, long logEntriesKept) {
-            this(segmentBytes, snapshotAfterLogBytes, snapshotAfter, logEntriesKept, DEFAULT.logBytesKept());
+            this(segmentBytes, snapshotAfterLogBytes, snapshotAfter, logEntriesKept, DEFAULT.logBytesKept(), false);
         }
     }
 

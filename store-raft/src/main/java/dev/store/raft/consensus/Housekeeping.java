@@ -4,6 +4,7 @@ import dev.store.raft.AlignedTimer;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.log.LogEndCheck;
+import dev.store.raft.consensus.log.LogMemory;
 import dev.store.raft.consensus.replication.PeerMonitor;
 import dev.store.raft.consensus.snapshot.IncomingSnapshotCleaner;
 import dev.store.raft.consensus.snapshot.SnapshotSchedule;
@@ -42,7 +43,11 @@ final class Housekeeping {
     void start() {
         Supervisor supervisor = new Supervisor(core);
         SnapshotSchedule snapshots = new SnapshotSchedule(
-                core.options().storage(), core.snapshots(), core.raft()::takeSnapshot, new Progress(core));
+                core.options().storage(),
+                LogMemory.CURRENT,
+                core.snapshots(),
+                core.raft()::takeSnapshot,
+                new Progress(core));
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, () -> {

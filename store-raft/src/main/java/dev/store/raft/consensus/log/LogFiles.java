@@ -53,8 +53,13 @@ public final class LogFiles {
 
     /** Delivers the entries from an index on, in order and without gaps. Damage to earlier entries is ignored. */
     public static End read(Path logDirectory, long from, Consumer<LogEntryProto> to) throws IOException {
+        return readAll(logDirectory, segments(logDirectory), from, to);
+    }
+
+    private static End readAll(Path logDirectory, List<Segment> segments, long from, Consumer<LogEntryProto> to)
+            throws IOException {
         End end = new End(from, null);
-        for (Segment segment : segments(logDirectory)) {
+        for (Segment segment : segments) {
             if (end.damage() == null && segment.last() >= end.next()) {
                 end = segment.first() > end.next()
                         ? new End(
@@ -67,12 +72,15 @@ public final class LogFiles {
         return end;
     }
 
-    /** Like {@link #read}, for the log of a running member, which renames its open segment when a term ends. */
+    /**
+     * Like {@link #read(Path, long, Consumer)}, for the log of a running member, which renames its open segment when a term ends.
+     * It also reads the {@link PurgedSegments}.
+     */
     public static End readWhileWritten(Path logDirectory, long from, Consumer<LogEntryProto> to) throws IOException {
         long[] next = {from};
         for (int attempt = 1; ; attempt++) {
             try {
-                return read(logDirectory, next[0], to.andThen(entry -> next[0]++));
+                return readAll(logDirectory, withPurged(logDirectory), next[0], to.andThen(entry -> next[0]++));
             } catch (NoSuchFileException e) {
                 if (attempt == MAX_LISTINGS) {
                     throw e;
@@ -116,6 +124,16 @@ public final class LogFiles {
     private static End damaged(Segment segment, long offset, long next) {
         return new End(
                 next, "log file " + segment.file() + ": damaged at byte " + offset + " (expected: entry " + next + ")");
+    }
+
+    /** A segment is linked before it is purged, so this order of the two listings misses none. */
+    private static List<Segment> withPurged(Path logDirectory) throws IOException {
+        List<Segment> segments = segments(logDirectory);
+        for (ClosedSegment purged : ClosedSegment.newestFirst(logDirectory, PurgedSegments.PREFIX)) {
+            segments.add(new Segment(purged.file(), purged.first(), purged.last()));
+        }
+        segments.sort(Comparator.comparingLong(Segment::first));
+        return segments;
     }
 
     private static List<Segment> segments(Path logDirectory) throws IOException {

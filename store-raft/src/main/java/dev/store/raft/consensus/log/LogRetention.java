@@ -1,9 +1,7 @@
 package dev.store.raft.consensus.log;
 
-import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -19,18 +17,29 @@ public final class LogRetention {
     private final long entriesKept;
     private final long bytesKept;
     private final FollowerLogNeeds needs;
+    private final LogMemory memory;
+    private final PurgedSegments purged;
     /** The index that Ratis holds as its snapshot index. If it is given a lower one, it closes this member's log. */
     private long known = NONE;
 
     /**
      * @param entriesKept the number of entries retained before a snapshot
      * @param bytesKept the maximum size of those entries
+     * @param backup whether purged segments stay on disk for the continuous backup, up to the same size
      */
-    public LogRetention(Path logDirectory, long entriesKept, long bytesKept, FollowerLogNeeds needs) {
+    public LogRetention(
+            Path logDirectory,
+            long entriesKept,
+            long bytesKept,
+            FollowerLogNeeds needs,
+            LogMemory memory,
+            boolean backup) {
         this.logDirectory = logDirectory;
         this.entriesKept = entriesKept;
         this.bytesKept = bytesKept;
         this.needs = needs;
+        this.memory = memory;
+        this.purged = new PurgedSegments(logDirectory, backup ? bytesKept : 0);
     }
 
     /**
@@ -42,11 +51,12 @@ public final class LogRetention {
 
     /** Returns the last log index that can be purged after a snapshot; -1 for none. Called by the apply thread. */
     public long purgeIndex(long snapshotIndex, long snapshotBytes) throws IOException {
-        long purgeIndex = wanted(snapshotIndex, snapshotBytes);
+        long purgeIndex = Math.max(wanted(snapshotIndex, snapshotBytes), snapshotIndex - memory.maxEntriesKept());
         if (purgeIndex < known) {
             return NONE;
         }
         known = purgeIndex;
+        purged.keep(purgeIndex);
         return purgeIndex;
     }
 
@@ -79,10 +89,8 @@ public final class LogRetention {
     }
 
     private List<ClosedSegment> closedUpTo(long snapshotIndex) throws IOException {
-        return Directories.list(logDirectory).stream()
-                .flatMap(file -> ClosedSegment.of(file).stream())
+        return ClosedSegment.newestFirst(logDirectory, "").stream()
                 .filter(segment -> segment.last() <= snapshotIndex)
-                .sorted(Comparator.comparingLong(ClosedSegment::first).reversed())
                 .toList();
     }
 }

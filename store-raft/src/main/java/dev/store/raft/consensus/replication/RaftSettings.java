@@ -2,6 +2,7 @@ package dev.store.raft.consensus.replication;
 
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
+import dev.store.raft.consensus.log.LogMemory;
 import dev.store.raft.consensus.log.LogRetention;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.snapshot.SnapshotChunks;
@@ -24,6 +25,7 @@ public final class RaftSettings {
     private static final String ENTRIES_KEPT = "store.log.entries.kept";
 
     private static final String BYTES_KEPT = "store.log.bytes.kept";
+    private static final String BACKUP = "store.log.backup";
 
     private RaftSettings() {}
 
@@ -97,11 +99,12 @@ public final class RaftSettings {
         Log.setUnsafeFlushEnabled(p, false);
         Log.setAsyncFlushEnabled(p, false);
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
-        Log.setSegmentSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
-        Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(4L << 20, storage.segmentBytes())));
+        long segmentBytes = Math.min(storage.segmentBytes(), LogMemory.CURRENT.maxSegmentBytes());
+        Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
+        Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(4L << 20, segmentBytes)));
         // The open segment and this many closed segments stay on the heap, for lagging followers.
         Log.setSegmentCacheNumMax(p, 1);
-        Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(storage.segmentBytes()));
+        Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(segmentBytes));
         // The buffer is always resident. It must hold the largest entry with its length and checksum.
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES + 4_096L));
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(Proposer.ENTRY_LIMIT_BYTES));
@@ -116,15 +119,22 @@ public final class RaftSettings {
         Log.setPurgeGap(p, 1);
         p.setLong(ENTRIES_KEPT, storage.logEntriesKept());
         p.setLong(BYTES_KEPT, storage.logBytesKept());
+        p.setBoolean(BACKUP, storage.backup());
     }
 
     /** The retention policy for the log in a directory. */
     public static LogRetention retention(RaftProperties p, Path logDirectory, FollowerLogNeeds needs) {
-        return new LogRetention(logDirectory, p.getLong(ENTRIES_KEPT, 0L), p.getLong(BYTES_KEPT, 0L), needs);
+        return new LogRetention(
+                logDirectory,
+                p.getLong(ENTRIES_KEPT, 0L),
+                p.getLong(BYTES_KEPT, 0L),
+                needs,
+                LogMemory.CURRENT,
+                p.getBoolean(BACKUP, false));
     }
 
     private static void snapshots(RaftProperties p) {
-        // SnapshotSchedule decides by bytes and time. Ratis' trigger would count entries.
+        // SnapshotSchedule decides by bytes, entries and time. Ratis' trigger would count only entries.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(p, false);

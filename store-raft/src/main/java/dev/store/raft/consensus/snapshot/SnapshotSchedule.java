@@ -2,13 +2,14 @@ package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
+import dev.store.raft.consensus.log.LogMemory;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Triggers a snapshot when enough bytes were written to the log, or enough time has passed, since the last one. Ratis'
+ * Triggers a snapshot when enough bytes or entries were written to the log, or enough time has passed, since the last one. Ratis'
  * own trigger counts only entries, which says nothing about their size.
  */
 public final class SnapshotSchedule {
@@ -18,6 +19,7 @@ public final class SnapshotSchedule {
     private final SnapshotRequests.Taker ratis;
     private final Progress progress;
     private final long afterBytes;
+    private final long afterEntries;
     private final Duration after;
     private long bytesAtLast;
     private long lastNanos = System.nanoTime();
@@ -37,11 +39,16 @@ public final class SnapshotSchedule {
     }
 
     public SnapshotSchedule(
-            ReplicaOptions.Storage options, SnapshotStore snapshots, SnapshotRequests.Taker ratis, Progress progress) {
+            ReplicaOptions.Storage options,
+            LogMemory memory,
+            SnapshotStore snapshots,
+            SnapshotRequests.Taker ratis,
+            Progress progress) {
         this.snapshots = snapshots;
         this.ratis = ratis;
         this.progress = progress;
         this.afterBytes = options.snapshotAfterLogBytes();
+        this.afterEntries = memory.snapshotAfterEntries();
         this.after = options.snapshotAfter();
     }
 
@@ -55,7 +62,8 @@ public final class SnapshotSchedule {
             bytesAtLast = progress.bytesApplied();
             lastNanos = System.nanoTime();
         }
-        boolean enough = progress.bytesApplied() - bytesAtLast >= afterBytes;
+        boolean enough = progress.bytesApplied() - bytesAtLast >= afterBytes
+                || progress.appliedIndex() - snapshotIndex >= afterEntries;
         // Zero is "never", not "always".
         boolean late = !after.isZero()
                 && System.nanoTime() - lastNanos >= after.toNanos()

@@ -35,17 +35,15 @@ class LogRetentionTest {
 
     @Test
     void asManyEntriesAreKeptAsWereAskedFor() throws IOException {
-        assertThat(new LogRetention(log, 0, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
-                .isEqualTo(SNAPSHOT);
-        assertThat(new LogRetention(log, 300, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
-                .isEqualTo(SNAPSHOT - 300);
-        assertThat(new LogRetention(log, 10_000, 1_000 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
+        assertThat(retention(0, 1_000 * MIB).purgeIndex(SNAPSHOT, NO_STATE)).isEqualTo(SNAPSHOT);
+        assertThat(retention(300, 1_000 * MIB).purgeIndex(SNAPSHOT, NO_STATE)).isEqualTo(SNAPSHOT - 300);
+        assertThat(retention(10_000, 1_000 * MIB).purgeIndex(SNAPSHOT, NO_STATE))
                 .isEqualTo(-1);
     }
 
     @Test
     void nothingIsPurgedBelowTheSnapshotIndexThatRatisKnows() throws IOException {
-        LogRetention retention = new LogRetention(log, 300, 1_000 * MIB, needs);
+        LogRetention retention = retention(300, 1_000 * MIB);
         retention.continueFrom(SNAPSHOT);
         assertThat(retention.purgeIndex(SNAPSHOT + 299, NO_STATE)).isEqualTo(-1);
         assertThat(retention.purgeIndex(SNAPSHOT + 301, NO_STATE)).isEqualTo(SNAPSHOT + 1);
@@ -57,16 +55,15 @@ class LogRetentionTest {
 
     @Test
     void largeEntriesAreKeptOnlyUpToTheByteLimit() throws IOException {
-        assertThat(new LogRetention(log, 10_000, 12 * MIB, needs).purgeIndex(SNAPSHOT, NO_STATE))
+        assertThat(retention(10_000, 12 * MIB).purgeIndex(SNAPSHOT, NO_STATE))
                 .as("three files are kept")
                 .isEqualTo(699);
-        assertThat(new LogRetention(log, 10_000, 0, needs).purgeIndex(SNAPSHOT, NO_STATE))
-                .isEqualTo(999);
+        assertThat(retention(10_000, 0).purgeIndex(SNAPSHOT, NO_STATE)).isEqualTo(999);
     }
 
     @Test
     void entriesThatAFollowerNeedsAreKept() throws IOException {
-        LogRetention retention = new LogRetention(log, 0, 0, needs);
+        LogRetention retention = retention(0, 0);
         try (FollowerLogNeeds.Entry slow = needs.add(() -> 451);
                 FollowerLogNeeds.Entry present = needs.add(() -> 1_012);
                 FollowerLogNeeds.Entry gone = needs.add(() -> FollowerLogNeeds.NOTHING)) {
@@ -80,10 +77,8 @@ class LogRetentionTest {
     @Test
     void noMoreThanTheSizeOfTheStateIsKeptForAFollowerThatIsSlowerThanTheWrites() throws IOException {
         try (FollowerLogNeeds.Entry slow = needs.add(() -> 151)) {
-            assertThat(new LogRetention(log, 0, 0, needs).purgeIndex(SNAPSHOT, 20 * MIB))
-                    .isEqualTo(499);
-            assertThat(new LogRetention(log, 0, 28 * MIB, needs).purgeIndex(SNAPSHOT, 20 * MIB))
-                    .isEqualTo(299);
+            assertThat(retention(0, 0).purgeIndex(SNAPSHOT, 20 * MIB)).isEqualTo(499);
+            assertThat(retention(0, 28 * MIB).purgeIndex(SNAPSHOT, 20 * MIB)).isEqualTo(299);
         }
     }
 
@@ -91,9 +86,34 @@ class LogRetentionTest {
     void nothingIsKeptForAFollowerThatNeedsMoreThanTheLogHolds() throws IOException {
         Files.delete(log.resolve("log_0-99"));
         try (FollowerLogNeeds.Entry wiped = needs.add(() -> 0)) {
-            assertThat(new LogRetention(log, 0, 0, needs).purgeIndex(SNAPSHOT, 100 * MIB))
-                    .isEqualTo(SNAPSHOT);
+            assertThat(retention(0, 0).purgeIndex(SNAPSHOT, 100 * MIB)).isEqualTo(SNAPSHOT);
         }
+    }
+
+    @Test
+    void neitherASettingNorAFollowerKeepsMoreEntriesThanTheHeapCanIndex() throws IOException {
+        LogMemory small = new LogMemory(500_000);
+        try (FollowerLogNeeds.Entry slow = needs.add(() -> 151)) {
+            assertThat(new LogRetention(log, 10_000, 1_000 * MIB, needs, small, false).purgeIndex(SNAPSHOT, 100 * MIB))
+                    .isEqualTo(SNAPSHOT - small.maxEntriesKept())
+                    .isGreaterThan(151);
+        }
+    }
+
+    @Test
+    void purgedSegmentsStayOnDiskUpToTheByteLimitWhileThereIsABackup() throws IOException {
+        assertThat(new LogRetention(log, 150, 12 * MIB, needs, LogMemory.CURRENT, true).purgeIndex(SNAPSHOT, NO_STATE))
+                .isEqualTo(SNAPSHOT - 150);
+        assertThat(ClosedSegment.newestFirst(log, PurgedSegments.PREFIX))
+                .extracting(ClosedSegment::first)
+                .containsExactly(700L, 600L, 500L);
+
+        retention(150, 12 * MIB).purgeIndex(SNAPSHOT, NO_STATE);
+        assertThat(ClosedSegment.newestFirst(log, PurgedSegments.PREFIX)).isEmpty();
+    }
+
+    private LogRetention retention(long entries, long bytes) {
+        return new LogRetention(log, entries, bytes, needs, LogMemory.CURRENT, false);
     }
 
     private void write(String name, long bytes) throws IOException {

@@ -135,11 +135,10 @@ public final class RatisStarter implements ReplicaStarter {
                         Storage.DEFAULT.segmentBytes(),
                         settings.snapshot().logBytes(),
                         settings.snapshot().interval(),
-                        // Any member may become the leader that continues the backup, so only the size limits its log.
-                        settings.backup().isEnabled()
-                                ? Integer.MAX_VALUE
-                                : settings.snapshot().keepLogEntries(),
-                        settings.snapshot().keepLogBytes()),
+                        settings.snapshot().keepLogEntries(),
+                        settings.snapshot().keepLogBytes(),
+                        // Any member may become the leader that continues the backup.
+                        settings.backup().isEnabled()),
                 ReplicaOptions.Batching.DEFAULT,
                 settings.cluster().founding(),
                 settings.cluster().maxFeatureLevel());

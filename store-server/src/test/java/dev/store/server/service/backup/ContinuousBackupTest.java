@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.files.MasterKeyFile;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.raft.BackupSource;
 import dev.store.raft.keyspace.Keyspace;
@@ -126,6 +127,29 @@ class ContinuousBackupTest {
                 long revision = 1 + random.nextLong(last);
                 assertThat(restored(revision)).isEqualTo(recorded(node, revision));
             });
+        }
+    }
+
+    @Test
+    void changesThatThePurgedLogHeldAreSavedAfterAnOutage() throws IOException {
+        settings.putAll(Map.of("snapshot.log-bytes", "1MiB", "snapshot.keep-log-entries", "0"));
+        try (TestCluster cluster = TestCluster.start(directory.resolve("data"), 1, settings);
+                StoreClient client = cluster.leader().connect()) {
+            TestCluster.Node node = cluster.leader();
+            write(client, 1, 1).join();
+            awaitWindow(window -> true);
+            duringOutage(
+                    node,
+                    () -> TestCluster.await("the purge of the log", () -> {
+                        write(client, 1, 500_000).join();
+                        return MaintenanceGrpc.newBlockingStub(node.channel())
+                                        .status(StatusRequest.getDefaultInstance())
+                                        .getLog()
+                                        .getFirstIndex()
+                                > 10;
+                    }));
+            assertThat(windows()).hasSize(1);
+            assertThat(restored(node.revision())).isEqualTo(recorded(node, 0));
         }
     }
 
