@@ -535,7 +535,7 @@ type ListEventsResponse struct {
 	unknownFields protoimpl.UnknownFields
 
 	Header *ResponseHeader `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
-	// Newest revision first. One call searches at most 20,000 revisions and 16 MiB of history, so it can return fewer
+	// Newest revision first. One call stops after reading 40,000 rows or 16 MiB of history, so it can return fewer
 	// events than the limit although older ones exist.
 	Events []*ChangeEvent `protobuf:"bytes,2,rep,name=events,proto3" json:"events,omitempty"`
 	// The `before_revision` of the next page; 0 if the history has no older revisions.

@@ -395,7 +395,7 @@ class ListEventsResponse(google.protobuf.message.Message):
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
     def events(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ChangeEvent]:
-        """Newest revision first. One call searches at most 20,000 revisions and 16 MiB of history, so it can return fewer
+        """Newest revision first. One call stops after reading 40,000 rows or 16 MiB of history, so it can return fewer
         events than the limit although older ones exist.
         """
     next_before_revision: builtins.int

@@ -56,18 +56,20 @@ public interface History {
      * @param throughRevision all revisions up to this one were scanned completely; the next page starts after it
      * @param resumeAfterKey set if the page also has a part of the next revision: the key of its last change in this page,
      *     after which the next page continues
+     * @param rowsRead the cost of the page: the rows that were read, whether or not they matched
      */
     record HistoryPage(
             List<RevisionEvents> revisions,
             long throughRevision,
-            @Nullable ByteString resumeAfterKey) {
+            @Nullable ByteString resumeAfterKey,
+            int rowsRead) {
         public HistoryPage {
             revisions = List.copyOf(revisions);
         }
 
-        /** A page of whole revisions. */
-        public HistoryPage(List<RevisionEvents> revisions, long throughRevision) {
-            this(revisions, throughRevision, null);
+        /** A page without changes, for which nothing was read. */
+        public static HistoryPage empty(long throughRevision) {
+            return new HistoryPage(List.of(), throughRevision, null, 0);
         }
     }
 }

@@ -37,6 +37,7 @@ final class CatchUp {
     private final WatchThreads threads;
     private final RecentRevisions recent;
     private final Arrivals arrivals;
+    private final QuietIntervals quiet = new QuietIntervals();
 
     CatchUp(WatchSource source, WatchOptions options, WatchThreads threads, RecentRevisions recent, Arrivals arrivals) {
         this.source = source;
@@ -91,13 +92,8 @@ final class CatchUp {
     }
 
     private void readChanges(HubWatcher watcher) {
-        long from = watcher.next();
-        List<SharedRevision> fromRing =
-                watcher.begunUpTo == null ? recent.from(from, options.bufferRevisions() / 2 + 1) : null;
-        if (fromRing == null) {
-            readHistory(watcher, from);
-        } else {
-            readRing(watcher, from, fromRing);
+        if (watcher.begunUpTo != null || !readRing(watcher)) {
+            readHistory(watcher);
         }
         if (watcher.begunUpTo == null && recent.reaches(watcher.next())) {
             arrived(watcher);
@@ -106,8 +102,18 @@ final class CatchUp {
         }
     }
 
-    /** Fills the watcher's buffer from the ring of recent revisions. */
-    private void readRing(HubWatcher watcher, long from, List<SharedRevision> fromRing) {
+    /**
+     * Fills the watcher's buffer from the ring of recent revisions. Returns false if the ring does not reach back far enough, or if
+     * a whole page of it has nothing for the watcher: unlike the ring, the history can skip other keys' changes.
+     */
+    private boolean readRing(HubWatcher watcher) {
+        long from = quiet.skip(query(watcher.spec()), watcher.next());
+        int pageRevisions = options.bufferRevisions() / 2 + 1;
+        List<SharedRevision> fromRing = recent.from(from, pageRevisions);
+        if (fromRing == null) {
+            watcher.filled(List.of(), from - 1);
+            return false;
+        }
         List<Delivery> found = new ArrayList<>();
         long through = from - 1;
         int bytes = 0;
@@ -123,10 +129,15 @@ final class CatchUp {
             through = revision.revision();
         }
         watcher.filled(found, through);
+        // The ring may still have revisions that the history has compacted.
+        return !found.isEmpty()
+                || fromRing.size() < pageRevisions
+                || through < source.history().compactRevision();
     }
 
     /** Fills the watcher's buffer from the storage. */
-    private void readHistory(HubWatcher watcher, long from) {
+    private void readHistory(HubWatcher watcher) {
+        long from = watcher.next();
         History history = source.history();
         Interest interest = watcher.interest();
         long current = history.currentRevision();
@@ -136,7 +147,11 @@ final class CatchUp {
             return;
         }
         ByteString begun = watcher.begunUpTo;
-        History.HistoryPage page = history.read(query(watcher.spec()), from, begun, current);
+        HistoryQuery query = query(watcher.spec());
+        History.HistoryPage page = history.read(query, from, begun, current);
+        if (begun == null) {
+            quiet.add(query, from, page);
+        }
         ByteString brokenOff = page.resumeAfterKey();
         if (page.throughRevision() < from && brokenOff == null) {
             throw new IllegalStateException("history: scanned through revision " + page.throughRevision()

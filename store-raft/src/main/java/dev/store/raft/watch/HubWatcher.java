@@ -50,6 +50,7 @@ final class HubWatcher implements Watcher {
     boolean counted = true;
     boolean toWake;
     long lastOfferNanos;
+    ProgressScheduler.@Nullable Due progressDue;
 
     // Used only by the fill in flight, of which there is at most one.
     final SnapshotCursor snapshotCursor = new SnapshotCursor();

@@ -2,7 +2,7 @@ package dev.store.raft.watch;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,12 +14,17 @@ import java.util.function.LongSupplier;
 final class ProgressScheduler {
     private static final long COARSEST_NANOS = Duration.ofMillis(10).toNanos();
 
-    private final PriorityQueue<Due> queue = new PriorityQueue<>(Comparator.comparingLong(Due::atNanos));
+    /** A timer cannot be canceled, so this bounds how long a superseded one stays queued. */
+    private static final long LONGEST_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final TreeSet<Due> queue =
+            new TreeSet<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::sequence));
     private final LongSupplier nanoClock;
     private final WatchTimer timer;
     private final Runnable onTime;
     private final long originNanos;
     private long armedNanos = Long.MAX_VALUE;
+    private long sequence;
 
     /**
      * @param onTime is scheduled when {@link #run} has work to do
@@ -38,17 +43,34 @@ final class ProgressScheduler {
 
     void add(HubWatcher watcher) {
         if (!watcher.spec().progressInterval().isZero()) {
-            queue.add(new Due(now() + watcher.spec().progressInterval().toNanos(), watcher));
+            enqueue(watcher, now() + watcher.spec().progressInterval().toNanos());
             arm();
         }
     }
 
+    void remove(HubWatcher watcher) {
+        if (watcher.progressDue != null) {
+            queue.remove(watcher.progressDue);
+            watcher.progressDue = null;
+        }
+    }
+
+    private void enqueue(HubWatcher watcher, long atNanos) {
+        watcher.progressDue = new Due(atNanos, sequence++, watcher);
+        queue.add(watcher.progressDue);
+    }
+
     /** Sends progress notifications to the watchers that were idle. */
     void run(long dispatchedRevision, Wake wake) {
-        armedNanos = Long.MAX_VALUE;
         long now = now();
-        while (!queue.isEmpty() && queue.peek().atNanos() <= now) {
-            HubWatcher watcher = queue.remove().watcher();
+        if (now < armedNanos) {
+            // This timer was superseded. If it armed another, their number would only grow.
+            return;
+        }
+        armedNanos = Long.MAX_VALUE;
+        while (!queue.isEmpty() && queue.first().atNanos() <= now) {
+            HubWatcher watcher = queue.first().watcher();
+            remove(watcher);
             if (watcher.phase() == HubWatcher.Phase.ENDED) {
                 continue;
             }
@@ -59,7 +81,7 @@ final class ProgressScheduler {
                 wake.wake(watcher);
                 quietSince = now;
             }
-            queue.add(new Due(quietSince + interval, watcher));
+            enqueue(watcher, quietSince + interval);
         }
         arm();
     }
@@ -68,7 +90,7 @@ final class ProgressScheduler {
         if (queue.isEmpty()) {
             return;
         }
-        long at = queue.peek().atNanos();
+        long at = Math.min(queue.first().atNanos(), now() + LONGEST_NANOS);
         if (at < armedNanos) {
             armedNanos = at;
             timer.schedule(onTime, Duration.ofNanos(Math.max(COARSEST_NANOS, at - now())));
@@ -80,5 +102,6 @@ final class ProgressScheduler {
         void wake(HubWatcher watcher);
     }
 
-    private record Due(long atNanos, HubWatcher watcher) {}
+    /** The entry of a watcher. The sequence number tells entries of the same time apart. */
+    record Due(long atNanos, long sequence, HubWatcher watcher) {}
 }

@@ -6,6 +6,7 @@ import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.RevisionEvents;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +48,7 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
 
     // Used only by the dispatcher, except that other threads read the dispatched revision.
     private final ProgressScheduler progressTimes;
-    private final List<HubWatcher> progressWaiting = new ArrayList<>();
+    private final Set<HubWatcher> progressWaiting = new LinkedHashSet<>();
     private final List<HubWatcher> toWake = new ArrayList<>();
     private InterestIndex index = new InterestIndex();
     private volatile long dispatched;
@@ -323,6 +324,8 @@ public final class RingWatchHub implements WatchHub, AppliedListener {
     }
 
     private void remove(HubWatcher watcher) {
+        progressTimes.remove(watcher);
+        progressWaiting.remove(watcher);
         if (watcher.topicSlot >= 0) {
             index.remove(watcher);
         }

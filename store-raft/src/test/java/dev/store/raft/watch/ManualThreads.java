@@ -41,6 +41,10 @@ final class ManualThreads {
         return dispatcher.size();
     }
 
+    int timers() {
+        return timer.size();
+    }
+
     int catchUpTasks() {
         return catchUp.size();
     }

@@ -34,6 +34,7 @@ final class PlainKeyspace implements WatchSource, History {
     private final Map<ByteString, @Nullable KeyRecord> newest = new HashMap<>();
     private long compactRevision;
     private int reads;
+    private int rowsRead;
     private int openViews;
     private @Nullable RuntimeException failure;
 
@@ -87,6 +88,10 @@ final class PlainKeyspace implements WatchSource, History {
         return reads;
     }
 
+    int rowsRead() {
+        return rowsRead;
+    }
+
     int openViews() {
         return openViews;
     }
@@ -136,7 +141,8 @@ final class PlainKeyspace implements WatchSource, History {
                 page.add(new RevisionEvents(revision, matching));
             }
         }
-        return new HistoryPage(page, revision - 1);
+        rowsRead += (int) (revision - from);
+        return new HistoryPage(page, revision - 1, null, (int) (revision - from));
     }
 
     @Override

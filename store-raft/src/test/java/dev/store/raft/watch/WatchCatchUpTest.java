@@ -29,6 +29,32 @@ class WatchCatchUpTest extends HubTestBed {
     }
 
     @Test
+    void watchersOfAQuietRangeShareOneScanAndMissNoChangeAroundIt() {
+        hub();
+        apply(keyspace.put("quiet", "1"));
+        for (int i = 0; i < 500; i++) {
+            apply(keyspace.put("other", "" + i));
+        }
+        assertThat(quietRevisionsFrom(2)).isEmpty();
+        int firstScan = keyspace.rowsRead();
+        assertThat(quietRevisionsFrom(2)).isEmpty();
+        assertThat(keyspace.rowsRead()).isEqualTo(firstScan);
+
+        apply(keyspace.delete("quiet"));
+        fillRing();
+        assertThat(quietRevisionsFrom(2)).containsExactly(502L);
+        assertThat(quietRevisionsFrom(1)).containsExactly(1L, 502L);
+        assertThat(quietRevisionsFrom(502)).containsExactly(502L);
+    }
+
+    private List<Long> quietRevisionsFrom(long start) {
+        WatchConsumer watcher =
+                open(spec().range(PlainKeyspace.prefix("quiet")).start(start).build());
+        watcher.read();
+        return watcher.revisions();
+    }
+
+    @Test
     void watcherFromAnOldRevisionReadsHistoryAndThenGoesLive() {
         hub();
         for (int i = 1; i <= 100; i++) {

@@ -18,6 +18,22 @@ class WatchProgressTest extends HubTestBed {
     }
 
     @Test
+    void closedWatchersLeaveNeitherEntriesNorTimers() {
+        open(spec().progress(Duration.ofHours(1)).build());
+        for (int i = 0; i < 100; i++) {
+            HubWatcher watcher =
+                    (HubWatcher) open(spec().progress(Duration.ofSeconds(1)).build()).watcher;
+            assertThat(watcher.progressDue).isNotNull();
+            watcher.close();
+            threads.run();
+            assertThat(watcher.progressDue).isNull();
+            threads.pass(Duration.ofSeconds(2));
+        }
+        threads.pass(Duration.ofMinutes(1));
+        assertThat(threads.timers()).isOne();
+    }
+
+    @Test
     void requestedProgressCoversWhatWasVisibleWhenItWasAskedFor() {
         WatchConsumer watcher = open(spec().build());
         watcher.read();

@@ -11,7 +11,6 @@ import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.OrderedStore;
 import dev.store.raft.storage.RowCursor;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ final class StoredHistory implements History {
             }
             long through = Math.min(throughRevision, meta.revision());
             if (fromRevision > through) {
-                return new HistoryPage(List.of(), through);
+                return HistoryPage.empty(through);
             }
             return new HistoryReader(reader, query).read(fromRevision, after, through);
         }

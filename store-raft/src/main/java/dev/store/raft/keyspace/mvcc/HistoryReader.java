@@ -23,16 +23,20 @@ import org.jspecify.annotations.Nullable;
  * <p>The changes of a revision are returned in transaction order. If there are more than {@link #ORDERED_CHANGES}, they
  * are returned in key order, as stored, because resuming in the middle would otherwise require sorting them all again.
  * The order depends only on the revision, so a reader can resume on another member.
+ *
+ * <p>A scan of the log pays for the changes of other keys, and a {@link HistoryIndexScan} pays for the unchanged keys of the range.
+ * Neither number is known in advance, so the reader runs both: for each log row that it skips, it reads one index row. Once the
+ * index scan is complete, the reader seeks from change to change. A page thus costs at most twice the cheaper of the two scans.
  */
 public final class HistoryReader {
     /** The maximum number of changes that are sorted into transaction order. */
     public static final int ORDERED_CHANGES = 1_000;
 
-    /**
-     * The maximum number of rows scanned per call, so that a narrow watch over a long history does not monopolize the
-     * thread.
-     */
-    private static final int MAX_ROWS = 20_000;
+    /** The maximum number of log rows for one page, so that a watch of very many quiet keys does not monopolize the thread. */
+    private static final int MAX_ROWS = 100_000;
+
+    /** A read of more revisions than this starts with as many index rows, which is all that a small range has. */
+    private static final int INDEX_HEAD_START = 256;
 
     private final OrderedReader reader;
     private final HistoryQuery query;
@@ -41,6 +45,7 @@ public final class HistoryReader {
     private long pageBytes;
     private long partBytes;
     private int rowsScanned;
+    private int rowsSkipped;
     /** Whether the cursor is positioned on a row. */
     private boolean valid;
 
@@ -59,25 +64,46 @@ public final class HistoryReader {
      * @param after the key in the first revision after which to resume; null for the whole revision
      */
     public History.HistoryPage read(long from, @Nullable ByteString after, long through) {
-        try (RowCursor rows = reader.cursor(Rows.revisionStart(from), Rows.revisionStart(through + 1))) {
-            ByteString begun = after;
-            valid = rows.first();
-            while (valid) {
-                long revision = Rows.revisionOf(rows.key());
-                if (pageBytes >= query.pageBytes() || rowsScanned >= MAX_ROWS) {
-                    return new History.HistoryPage(revisions, revision - 1);
-                }
-                List<Match> places = places(rows, revision);
-                boolean whole = places == null ? addStored(rows, revision, begun) : addOrdered(revision, places, begun);
-                ByteString last = whole ? null : part.get(part.size() - 1).scopedKey();
-                endPart(revision);
-                if (last != null) {
-                    return new History.HistoryPage(revisions, revision - 1, last);
-                }
-                begun = null;
+        try (HistoryIndexScan index = new HistoryIndexScan(reader, query.range(), from, through)) {
+            int headStart = through - from > INDEX_HEAD_START ? INDEX_HEAD_START : 0;
+            long first = index.advance(headStart) ? index.nextChange(from) : from;
+            if (first > through) {
+                return page(through, null, index);
             }
-            return new History.HistoryPage(revisions, through);
+            try (RowCursor rows = reader.cursor(Rows.revisionStart(first), Rows.revisionStart(through + 1))) {
+                return read(rows, index, after, through);
+            }
         }
+    }
+
+    private History.HistoryPage read(RowCursor rows, HistoryIndexScan index, @Nullable ByteString after, long through) {
+        int headStart = index.rowsRead();
+        ByteString begun = after;
+        valid = rows.first();
+        while (valid) {
+            long revision = Rows.revisionOf(rows.key());
+            boolean indexed = index.advance(headStart + rowsSkipped);
+            if (pageBytes >= query.pageBytes() || rowsScanned >= MAX_ROWS || (indexed && revision > index.through())) {
+                return page(revision - 1, null, index);
+            }
+            if (indexed && index.nextChange(revision) > revision) {
+                valid = rows.seek(Rows.revisionStart(index.nextChange(revision)));
+                continue;
+            }
+            List<Match> places = places(rows, revision);
+            boolean whole = places == null ? addStored(rows, revision, begun) : addOrdered(revision, places, begun);
+            ByteString last = whole ? null : part.get(part.size() - 1).scopedKey();
+            endPart(revision);
+            if (last != null) {
+                return page(revision - 1, last, index);
+            }
+            begun = null;
+        }
+        return page(through, null, index);
+    }
+
+    private History.HistoryPage page(long through, @Nullable ByteString resumeAfter, HistoryIndexScan index) {
+        return new History.HistoryPage(revisions, through, resumeAfter, rowsScanned + index.rowsRead());
     }
 
     /** The matching changes of the revision at the cursor, or null if it has too many changes to sort. */
@@ -97,6 +123,8 @@ public final class HistoryReader {
                     held += row.length;
                     places.add(new Match(change.ordinal(), key, held <= query.partBytes() ? change : null));
                 }
+            } else {
+                rowsSkipped++;
             }
             valid = rows.next();
         }

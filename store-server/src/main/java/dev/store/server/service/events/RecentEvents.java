@@ -17,20 +17,25 @@ import java.util.TreeMap;
 /**
  * One search for the most recent events. The history can only be read forwards, so the search steps backwards through
  * windows of revisions, and reads each window forwards. It stops when the page is full or its budget is used up.
+ *
+ * <p>Windows grow while they have few changes in the selected range, because the history skips other changes at little cost.
  */
 final class RecentEvents {
-    private static final int MAX_REVISIONS = 20_000;
+    private static final int MAX_ROWS = 40_000;
     private static final long MAX_READ_BYTES = 16 << 20;
     private static final int MAX_RESPONSE_BYTES = 2 << 20;
     private static final int READ_BYTES = 256 << 10;
     private static final int FIRST_WINDOW = 16;
-    private static final int MAX_WINDOW = 512;
+
+    /** A larger window is given up if it has more than one page of changes, because only its last changes may be needed. */
+    private static final int MAX_DENSE_WINDOW = 512;
 
     private final History history;
     private final EventSelection selection;
     private final int limit;
     private final ListEventsResponse.Builder page = ListEventsResponse.newBuilder();
     private long readBytes;
+    private long readRows;
     private int responseBytes;
 
     /** The newest revision that has not been searched yet. */
@@ -46,7 +51,7 @@ final class RecentEvents {
     ListEventsResponse.Builder search(long newest) {
         next = newest;
         try {
-            searchBackTo(Math.max(oldest(), newest - MAX_REVISIONS + 1));
+            searchBackTo(oldest());
         } catch (StoreException e) {
             // A compaction during the search ends the page early. The next page starts within the remaining history.
             if (e.code() != ErrorCode.COMPACTED) {
@@ -62,14 +67,15 @@ final class RecentEvents {
 
     private void searchBackTo(long last) {
         // The first window is one revision, so that each page makes progress however large the revisions are.
-        int window = 1;
-        while (next >= last && page.getEventsCount() < limit && readBytes < MAX_READ_BYTES) {
+        long window = 1;
+        while (next >= last && page.getEventsCount() < limit && readBytes < MAX_READ_BYTES && readRows < MAX_ROWS) {
             long from = Math.max(last, next - window + 1);
             long readBefore = readBytes;
             NavigableMap<Long, List<ChangeEvent>> found = new TreeMap<>();
             boolean complete = read(from, next, found);
             if (!complete && window > 1) {
-                return;
+                window = Math.max(MAX_DENSE_WINDOW, window / 8);
+                continue;
             }
             for (List<ChangeEvent> revision : found.descendingMap().values()) {
                 if (!add(revision)) {
@@ -81,12 +87,12 @@ final class RecentEvents {
                 page.setTruncated(true);
             }
             if (readBytes - readBefore < READ_BYTES) {
-                window = Math.min(MAX_WINDOW, Math.max(FIRST_WINDOW, window * 2));
+                window = Math.max(FIRST_WINDOW, window * 2);
             }
         }
     }
 
-    /** Collects the selected events of a window by revision. Returns false if the budget ran out before its end. */
+    /** Collects the selected events of a window by revision. Returns false if the window was not read to its end. */
     private boolean read(long from, long through, NavigableMap<Long, List<ChangeEvent>> found) {
         HistoryQuery query = new HistoryQuery(selection.range(), true, true, true, READ_BYTES, READ_BYTES);
         SideEffectFilter sideEffects = new SideEffectFilter();
@@ -97,6 +103,11 @@ final class RecentEvents {
                 return false;
             }
             History.HistoryPage part = history.read(query, start, after, through);
+            readRows += part.rowsRead();
+            if (through - from >= MAX_DENSE_WINDOW && part.throughRevision() < through) {
+                readBytes += READ_BYTES;
+                return false;
+            }
             for (RevisionEvents revision : part.revisions()) {
                 readBytes += revision.sizeBytes();
                 for (KeyEvent change : revision.events()) {

@@ -64,7 +64,8 @@ public final class KeyRoutes {
             ConsulRequest request, ByteString key, boolean all, List<KeySelector> keys) {
         boolean keysOnly = request.params().has("keys");
         BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
-        BlockingQueries.Watch watch = all ? KvChangeWatch.of(request, keys) : KvChangeWatch.ofKey(request, key, keys);
+        BlockingQueries.Watch watch =
+                all ? KvChangeWatch.ofPrefix(request, key) : KvChangeWatch.ofKey(request, key, keys);
         return BlockingQueries.execute(request, watch, (read, known) -> {
             CompletableFuture<KvEntries> found = keys.size() == 1
                     ? KvEntries.read(request, read, keys.get(0), keysOnly)

@@ -41,7 +41,12 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
         this.sessions = sessions;
     }
 
-    static BlockingQueries.Watch of(ConsulRequest request, List<KeySelector> parts) {
+    /** Watches a prefix without the sessions under it, whose changes every poll would otherwise read and drop. */
+    static BlockingQueries.Watch ofPrefix(ConsulRequest request, ByteString prefix) {
+        return of(request, CompanionKeys.withoutSessions(prefix));
+    }
+
+    private static BlockingQueries.Watch of(ConsulRequest request, List<KeySelector> parts) {
         return (index, changed) ->
                 parts.forEach(keys -> new KvChangeWatch(request, keys, false, index, changed).watch(index + 1));
     }

@@ -5,7 +5,9 @@ import dev.store.api.Limits;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import dev.store.raft.access.ConsulKeys;
+import dev.store.raft.keyspace.KeyRange;
 import dev.store.server.compat.consul.protocol.ConsulException;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +97,15 @@ public final class CompanionKeys {
 
     public static KeySelector prefix(ByteString prefix) {
         return KeySelector.newBuilder().setPrefix(prefix).build();
+    }
+
+    /** Selects the keys with a prefix, apart from those of sessions. */
+    public static List<KeySelector> withoutSessions(ByteString prefix) {
+        if (!SESSIONS.startsWith(prefix)) {
+            return List.of(prefix(prefix));
+        }
+        ByteString end = prefix.isEmpty() ? ByteString.EMPTY : KeyRange.successor(prefix);
+        return List.of(span(prefix, SESSIONS), span(KeyRange.successor(SESSIONS), end));
     }
 
     private static KeySelector span(ByteString start, ByteString end) {

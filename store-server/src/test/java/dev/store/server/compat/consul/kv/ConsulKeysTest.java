@@ -218,6 +218,16 @@ class ConsulKeysTest extends OneNode {
     }
 
     @Test
+    void aBlockingQueryOnAllKeysWakesOnEitherSideOfTheSessions() {
+        for (String changed : List.of("-" + name(), "z" + name())) {
+            put(changed, "1");
+            long index = consul.get("kv/?keys").index();
+            put(changed, "2");
+            assertThat(consul.get("kv/?keys&index=" + index).index()).isGreaterThan(index);
+        }
+    }
+
+    @Test
     void theIndexStaysTheSameWhileThePrefixIsUnchanged() {
         long none = consul.get(key + "?recurse").index();
         put(name() + "-beside", "1");
