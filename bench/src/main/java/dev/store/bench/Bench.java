@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             BackupCommand.class,
             XdsCommand.class,
             DnsCommand.class,
+            AgeCommand.class,
             ConsulCommand.class,
             MigrateCommand.class,
             InterfacesCommand.class
