@@ -80,6 +80,16 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- With TLS, the ZooKeeper client loads these classes. Without their native library, it uses NIO. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
     <!-- Needed only to compile, because ZooKeeper's classes carry these annotations. -->
     <dependency>
       <groupId>com.github.spotbugs</groupId>
@@ -152,7 +162,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <!-- bin/bench takes everything else from the server's distribution. -->
-              <includeArtifactIds>store-test-harness,jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli,netty-tcnative-boringssl-static,netty-tcnative-classes</includeArtifactIds>
+              <includeArtifactIds>store-test-harness,jmh-core,jopt-simple,commons-math3,HdrHistogram,picocli,gson,jetcd-grpc,zookeeper,zookeeper-jute,metrics-core,snappy-java,commons-io,commons-cli,netty-tcnative-boringssl-static,netty-tcnative-classes,netty-transport-classes-epoll</includeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>

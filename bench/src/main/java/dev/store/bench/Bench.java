@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             RunCommand.class,
             FleetCommand.class,
+            SoakCommand.class,
             SummaryCommand.class,
             ZookeeperCommand.class,
             PairedCommand.class,

@@ -86,8 +86,12 @@ public abstract class Cluster implements AutoCloseable {
     }
 
     private void saveLogs() {
+        IntStream.range(0, nodes.size()).forEach(this::saveLog);
+    }
+
+    private void saveLog(int node) {
         Path target = keptLogs;
-        for (int node = 0; target != null && node < nodes.size(); node++) {
+        if (target != null) {
             try {
                 Files.writeString(
                         target.resolve(name(node) + ".log"),
@@ -128,14 +132,25 @@ public abstract class Cluster implements AutoCloseable {
     /** Starts all nodes on their existing data, without waiting for them. */
     public final void launch() {
         for (int node = 0; node < endpoints.size(); node++) {
-            Path own = directory.resolve(name(node));
-            try {
-                Files.createDirectories(own);
-                NodeCommand command = command(node, own);
-                nodes.add(PeerProcess.start(command.arguments(), command.environment(), own.resolve("node.log")));
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot start node " + name(node) + " in " + own, e);
-            }
+            nodes.add(startProcess(node));
+        }
+    }
+
+    /** Kills a node with SIGKILL and starts it again, without waiting for it. */
+    public final void restart(int node) {
+        kill(node);
+        saveLog(node);
+        nodes.set(node, startProcess(node));
+    }
+
+    private PeerProcess startProcess(int node) {
+        Path own = directory.resolve(name(node));
+        try {
+            Files.createDirectories(own);
+            NodeCommand command = command(node, own);
+            return PeerProcess.start(command.arguments(), command.environment(), own.resolve("node.log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot start node " + name(node) + " in " + own, e);
         }
     }
 
@@ -201,7 +216,8 @@ public abstract class Cluster implements AutoCloseable {
         }
     }
 
-    static String name(int node) {
+    /** Returns the member name of a node. */
+    public static String name(int node) {
         return "n" + (node + 1);
     }
 

@@ -7,6 +7,8 @@ import dev.store.bench.load.ClientCredentials;
 import dev.store.harness.Distribution;
 import dev.store.harness.Shell;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,21 +21,37 @@ import java.util.stream.IntStream;
 
 /** A cluster of Store nodes, started with {@code bin/store} as users start them. */
 public final class LocalCluster extends Cluster {
+    /** The ports that a node's settings name. */
+    private enum Listeners {
+        /** The client port and the Raft port. */
+        DEFAULT(2),
+        /** The ZooKeeper, Raft and client ports, so that the cluster's endpoints are the ZooKeeper ports. */
+        ZOOKEEPER(3),
+        /** The client, Raft, HTTP, DNS and ZooKeeper ports. */
+        ALL(5);
+
+        private final int ports;
+
+        Listeners(int ports) {
+            this.ports = ports;
+        }
+    }
+
     private final Path program;
     private final int voters;
     private final boolean secure;
     private final String jvmOptions;
-    /** Whether {@link #endpoints} are the ZooKeeper ports. The client port is then a node's third port. */
-    private final boolean zookeeper;
+    private final Listeners listeners;
 
     private ClientCredentials administrator = ClientCredentials.NONE;
 
     /** The section {@code backup} of the settings files. */
     private String backupYaml = "";
 
-    private LocalCluster(Path program, int voters, int learners, boolean secure, String jvmOptions, boolean zookeeper) {
-        super(voters + learners, zookeeper ? 3 : 2);
-        this.zookeeper = zookeeper;
+    private LocalCluster(
+            Path program, int voters, int learners, boolean secure, String jvmOptions, Listeners listeners) {
+        super(voters + learners, listeners.ports);
+        this.listeners = listeners;
         this.program = program;
         this.voters = voters;
         this.secure = secure;
@@ -48,7 +66,8 @@ public final class LocalCluster extends Cluster {
      * @param jvmOptions replaces the server's memory and collector flags; empty for its defaults
      */
     public static LocalCluster start(Path home, int size, String jvmOptions) {
-        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, jvmOptions, false));
+        return started(
+                new LocalCluster(new Distribution(home).command(), size, 0, false, jvmOptions, Listeners.DEFAULT));
     }
 
     /**
@@ -58,16 +77,49 @@ public final class LocalCluster extends Cluster {
      * @param secure whether to require TLS and enforce access control
      */
     public static LocalCluster start(Path layout, int voters, int learners, boolean secure) {
-        return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", false));
+        return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT));
     }
 
     /** Starts a cluster with default settings and {@code zookeeper.listen}. Its endpoints are the ZooKeeper ports. */
     public static LocalCluster startForZookeeperClients(Path home, int size) {
-        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, "", true));
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, "", Listeners.ZOOKEEPER));
+    }
+
+    /** Starts a secure cluster that serves every protocol, has a master key, and backs up to {@link #backupDirectory}. */
+    public static LocalCluster startWithAllProtocols(Path home, int size) {
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, true, "", Listeners.ALL));
+    }
+
+    /** Returns a node's DNS address, in a cluster with all protocols. */
+    public InetSocketAddress dnsAddress(int node) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node, 3));
+    }
+
+    /** Returns a node's ZooKeeper endpoint, in a cluster that serves this protocol. */
+    public String zookeeperEndpoint(int node) {
+        return "127.0.0.1:" + port(node, listeners == Listeners.ZOOKEEPER ? 0 : 4);
+    }
+
+    public Path backupDirectory() {
+        return directory().resolve("backup");
+    }
+
+    /** Writes a new key and certificate for a node, and returns the certificate's file. */
+    public Path issueCertificate(int node) {
+        store(
+                "cert",
+                "node",
+                name(node),
+                "--force",
+                "--address",
+                "127.0.0.1",
+                "--dir",
+                directory().toString());
+        return directory().resolve(name(node) + ".pem");
     }
 
     private String clientEndpoint(int node) {
-        return "127.0.0.1:" + port(node, zookeeper ? 2 : 0);
+        return "127.0.0.1:" + port(node, listeners == Listeners.ZOOKEEPER ? 2 : 0);
     }
 
     @Override
@@ -75,16 +127,12 @@ public final class LocalCluster extends Cluster {
         if (secure) {
             store("cert", "ca", "--dir", directory().toString());
             for (int node = 0; node < size(); node++) {
-                store(
-                        "cert",
-                        "node",
-                        name(node),
-                        "--address",
-                        "127.0.0.1",
-                        "--dir",
-                        directory().toString());
+                issueCertificate(node);
             }
             administrator = new ClientCredentials(directory().resolve("ca.pem").toFile(), null, null, null);
+        }
+        if (listeners == Listeners.ALL) {
+            store("config", "key", "add", directory().resolve("master.key").toString());
         }
         launch();
         awaitReady(voters);
@@ -169,8 +217,6 @@ public final class LocalCluster extends Cluster {
                   listen: "%s"
                 raft:
                   listen: "127.0.0.1:%d"
-                http:
-                  listen: ""
                 cluster:
                   members: "%s"
                   join: %s
@@ -185,13 +231,35 @@ public final class LocalCluster extends Cluster {
                       authorities: "%1$s/ca.pem"
                     """.formatted(directory(), name(node));
         }
-        if (zookeeper) {
-            yaml += "zookeeper:\n  listen: \"" + endpoints().get(node) + "\"\n";
+        if (listeners == Listeners.ALL) {
+            yaml += """
+                    http:
+                      listen: "127.0.0.1:%d"
+                    dns:
+                      listen: "127.0.0.1:%d"
+                    secrets:
+                      key-file: "%s/master.key"
+                    backup:
+                      target: "%s"
+                    """.formatted(
+                            port(node, 2), port(node, 3), directory(), Files.createDirectories(backupDirectory()));
+        } else {
+            yaml += "http:\n  listen: \"\"\n";
+        }
+        if (listeners != Listeners.DEFAULT) {
+            yaml += "zookeeper:\n  listen: \"" + zookeeperEndpoint(node) + "\"\n";
         }
         Path config = Files.writeString(settingsFile(node), yaml + backupYaml);
         Map<String, String> environment = new HashMap<>();
         if (!jvmOptions.isEmpty()) {
             environment.put("STORE_SERVER_JVM_OPTS", jvmOptions);
+        }
+        if (listeners == Listeners.ALL) {
+            // By default, three of four full collections leave dead space, which a class histogram counts as int
+            // arrays.
+            environment.put(
+                    "JAVA_TOOL_OPTIONS",
+                    System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " -XX:MarkSweepAlwaysCompactCount=1");
         }
         if (System.getenv("JAVA_HOME") == null) {
             environment.put("JAVA_HOME", System.getProperty("java.home"));

@@ -8,11 +8,16 @@ public final class LiveHeap {
 
     /** Returns the size of all live objects. This triggers a full collection, which pauses the process. */
     public static long bytes(long pid) {
-        return total(Jcmd.run(pid, "GC.class_histogram"));
+        return total(histogram(pid));
+    }
+
+    /** Returns the class histogram of all live objects. This also triggers a full collection. */
+    public static String histogram(long pid) {
+        return Jcmd.run(pid, "GC.class_histogram");
     }
 
     /** Parses the last number of the histogram's summary line, such as {@code Total 1234 56789}. */
-    static long total(String histogram) {
+    public static long total(String histogram) {
         return histogram
                 .lines()
                 .filter(line -> line.startsWith(TOTAL))

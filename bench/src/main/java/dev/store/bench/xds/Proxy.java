@@ -13,12 +13,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated xDS client that subscribes to the endpoints of some services, and ACKs every response. */
-final class Proxy {
+public final class Proxy {
     private final String name;
     private final Set<String> services;
     private final Names names;
     private final BiConsumer<Proxy, Response> listener;
     private volatile @Nullable Stream open;
+
+    /** Creates a proxy that only ACKs its responses. */
+    public Proxy(String name, List<String> services) {
+        this(name, services, (proxy, response) -> {});
+    }
 
     /** Creates a proxy that passes each response to {@code listener}. */
     Proxy(String name, List<String> services, BiConsumer<Proxy, Response> listener) {
@@ -33,12 +38,12 @@ final class Proxy {
     }
 
     /** Returns whether the proxy has received all its services since it last connected. */
-    boolean isComplete() {
+    public boolean isComplete() {
         Stream stream = open;
         return stream != null && stream.resources.get() >= services.size();
     }
 
-    void connect(ManagedChannel channel) {
+    public void connect(ManagedChannel channel) {
         Stream stream = new Stream();
         open = stream;
         stream.requests = ClientCalls.asyncBidiStreamingCall(
@@ -47,7 +52,7 @@ final class Proxy {
     }
 
     /** Detaches from the stream, so that closing the connection is not reported as an error. */
-    void detach() {
+    public void detach() {
         open = null;
     }
 
