@@ -25,10 +25,8 @@ import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.memory.OpenCalls;
-import dev.store.server.core.metrics.AutoscalingRoute;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
-import dev.store.server.core.metrics.ScrapeTargets;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
@@ -126,7 +124,7 @@ public final class StoreServer implements AutoCloseable {
         calls = grpc.calls();
         context = context(authorizer, statusReporter(grpc));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
-        routes.add(metrics(context, grpc, tls)).add(new ScrapeTargets()).add(new AutoscalingRoute());
+        routes.add(metrics(context, grpc, tls));
         tracing = new NodeTracing(settings);
         tracing.install(grpc, routes, replica);
         for (ServerModule module : modules) {

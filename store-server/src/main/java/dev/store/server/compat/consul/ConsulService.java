@@ -1,6 +1,7 @@
 package dev.store.server.compat.consul;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -10,6 +11,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
@@ -20,7 +22,7 @@ import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
 import dev.store.server.compat.consul.session.SessionMonitor;
 import dev.store.server.core.http.AdapterCalls;
-import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.ListBody;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.http.RequestTimeouts;
@@ -59,6 +61,17 @@ final class ConsulService implements NonStreamingService {
         this.backend = backend;
         this.store = backend.calls();
         this.routes = routes;
+    }
+
+    /** Lists are streamed. */
+    @Override
+    public ExchangeType exchangeType(RoutingContext request) {
+        boolean oneKey = request.path().startsWith(PATH + "kv/")
+                && !request.params().contains("recurse")
+                && !request.params().contains("keys");
+        return request.method() == HttpMethod.GET && !oneKey
+                ? ExchangeType.BIDI_STREAMING
+                : NonStreamingService.super.exchangeType(request);
     }
 
     @Override
@@ -192,12 +205,18 @@ final class ConsulService implements NonStreamingService {
                     .set("x-consul-lastcontact", "0");
         }
         response.headers().forEach(headers::set);
-        return LargeHttpResponses.send(context, headers.build(), response.bytes());
+        return response.body().send(context, headers.build());
     }
 
     private static HttpResponse error(ConsulException error, ServiceRequestContext context) {
         ConsulResponse response = new ConsulResponse(
-                error.status(), null, HttpData.ofUtf8(error.text()), MediaType.PLAIN_TEXT_UTF_8, 0, 0, Map.of());
+                error.status(),
+                null,
+                new ListBody(HttpData.ofUtf8(error.text()), null),
+                MediaType.PLAIN_TEXT_UTF_8,
+                0,
+                0,
+                Map.of());
         return response(context, response);
     }
 }

@@ -1,37 +1,41 @@
 package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.http.ListBody;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A cache of an encoded list of applications, which all clients share until the list changes. */
+/** A cache of an encoded list of applications, which all clients share until the list changes. A very long list is not cached. */
 final class ApplicationListCache {
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
     private final LongSupplier version;
-    private final Supplier<ObjectNode> list;
+    private final Function<IntConsumer, ObjectNode> list;
     private @Nullable Encoded json;
     private @Nullable Encoded xml;
 
-    private record Encoded(long version, HttpData bytes) {}
+    private record Encoded(long version, ListBody body) {}
 
-    ApplicationListCache(LongSupplier version, Supplier<ObjectNode> list) {
+    ApplicationListCache(LongSupplier version, Function<IntConsumer, ObjectNode> list) {
         this.version = version;
         this.list = list;
     }
 
-    synchronized HttpData bytes(boolean asJson) {
+    synchronized ListBody body(boolean asJson, IntConsumer selected) {
         // The version is read first, so that a change during serialization invalidates the result.
         long now = version.getAsLong();
         Encoded known = asJson ? json : xml;
         if (known == null || known.version != now) {
-            known = new Encoded(now, EurekaService.bytes(list.get(), asJson));
+            known = new Encoded(now, ListBody.of(EurekaService.chunks(list.apply(selected), asJson), MAX_BYTES));
+            Encoded kept = known.body.rest() == null ? known : null;
             if (asJson) {
-                json = known;
+                json = kept;
             } else {
-                xml = known;
+                xml = kept;
             }
         }
-        return known.bytes;
+        return known.body;
     }
 }

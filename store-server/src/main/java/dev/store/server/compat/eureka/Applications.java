@@ -1,18 +1,20 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
-import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
+import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +23,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class Applications {
     static final String NAMESPACE = "default";
 
-    private static final int MAX_LISTED = 80_000;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final Comparator<EurekaInstance> BY_AGE =
             Comparator.comparingLong(instance -> instance.state().getModRevision());
@@ -63,16 +64,36 @@ final class Applications {
                 .toList();
     }
 
-    /** The instances of an application's services, by id. */
+    /** The instances of an application's services, by id. Each is decoded when it is read. */
     static Map<String, EurekaInstance> instances(List<ResolvedService> services) {
-        Map<String, EurekaInstance> instances = new LinkedHashMap<>();
-        for (ResolvedService service : services) {
-            for (InstanceState state : service.instances()) {
-                EurekaInstance instance = new EurekaInstance(state, service.isProtected());
-                instances.merge(instance.id(), instance, (one, other) -> BY_AGE.compare(one, other) > 0 ? one : other);
-            }
+        List<EurekaInstance> all = registrations(services);
+        return Maps.transformValues(positions(all), all::get);
+    }
+
+    /** The wanted instances of an application's services. Each is decoded when it is read. */
+    static List<EurekaInstance> select(List<ResolvedService> services, Predicate<EurekaInstance> wanted) {
+        List<EurekaInstance> all = registrations(services);
+        return LazyLists.at(
+                all,
+                positions(all).values().stream().mapToInt(Integer::intValue).filter(i -> wanted.test(all.get(i))));
+    }
+
+    private static List<EurekaInstance> registrations(List<ResolvedService> services) {
+        List<List<EurekaInstance>> parts = services.stream()
+                .map(service ->
+                        Lists.transform(service.instances(), state -> new EurekaInstance(state, service.isProtected())))
+                .toList();
+        return parts.size() == 1 ? parts.get(0) : new ConcatenatedList<>(parts);
+    }
+
+    /** The position of the newest registration of each id. */
+    private static Map<String, Integer> positions(List<EurekaInstance> all) {
+        Map<String, Integer> positions = new LinkedHashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            positions.merge(
+                    all.get(i).id(), i, (one, other) -> BY_AGE.compare(all.get(one), all.get(other)) > 0 ? one : other);
         }
-        return instances;
+        return positions;
     }
 
     /** All registrations of an id, the newest first. */
@@ -80,12 +101,12 @@ final class Applications {
         List<EurekaInstance> found = new ArrayList<>(1);
         for (ResolvedService service : services) {
             for (InstanceState state : service.instances()) {
-                if (id.endsWith(state.getInstance().getId())) {
-                    found.add(new EurekaInstance(state, service.isProtected()));
+                EurekaInstance instance = new EurekaInstance(state, service.isProtected());
+                if (id.endsWith(state.getInstance().getId()) && instance.id().equals(id)) {
+                    found.add(instance);
                 }
             }
         }
-        found.removeIf(instance -> !instance.id().equals(id));
         found.sort(BY_AGE.reversed());
         return found;
     }
@@ -105,56 +126,45 @@ final class Applications {
                 .orElse(null);
     }
 
-    /** Fails if the registry is too large to be listed as a whole, or to have its changes tracked. */
-    void requireListable() {
-        long instances = 0;
-        for (String name : services.names(NAMESPACE)) {
-            ResolvedService service = services.service(NAMESPACE, name);
-            instances += service == null ? 0 : service.instances().size();
-        }
-        LargeHttpResponses.requireListable("instances", instances, MAX_LISTED);
-    }
-
     /** The instances of all applications. */
     Stream<EurekaInstance> all() {
         return names().stream().flatMap(name -> instances(of(name)).values().stream());
     }
 
-    /** The document of one application. */
-    static ObjectNode application(String name, Collection<EurekaInstance> instances) {
-        ObjectNode json = JSON.objectNode().put("name", name);
-        ArrayNode list = json.putArray("instance");
-        instances.forEach(instance -> list.add(instance.json()));
-        return json;
+    /** The document of one application. Those of its instances are built while they are written, because each takes kilobytes. */
+    static ObjectNode application(String name, List<ObjectNode> instances) {
+        return JSON.objectNode().put("name", name).set("instance", JsonChunks.array(instances));
     }
 
-    /** The document of all applications, with only the instances that match the predicate. */
-    ObjectNode list(Predicate<EurekaInstance> wanted, long version) {
-        List<EurekaInstance> instances = LargeHttpResponses.listable("instances", all().filter(wanted), MAX_LISTED)
-                .toList();
-        return list(
-                instances.stream()
-                        .map(instance -> new Listed(
-                                EurekaInstance.application(instance.instance().getService()), instance::json)),
-                hash(instances.stream()),
-                version);
+    /**
+     * The document of all applications, with only the instances that match the predicate.
+     *
+     * @param selected is told the number of instances of each application that the document gets
+     */
+    ObjectNode list(Predicate<EurekaInstance> wanted, long version, IntConsumer selected) {
+        Map<String, List<ObjectNode>> applications = new TreeMap<>();
+        Map<String, Integer> statuses = new TreeMap<>();
+        for (String name : names()) {
+            List<EurekaInstance> instances = select(of(name), wanted);
+            if (!instances.isEmpty()) {
+                selected.accept(instances.size());
+                instances.forEach(instance -> statuses.merge(instance.status().name(), 1, Integer::sum));
+                applications.put(name, Lists.transform(instances, EurekaInstance::json));
+            }
+        }
+        return list(applications, hash(statuses), version);
     }
 
-    /** An instance in a list. Its document is built only while it is written, because it takes several kilobytes. */
-    record Listed(String application, Supplier<ObjectNode> document) {}
-
-    /** Groups the documents of instances by application. */
-    static ObjectNode list(Stream<Listed> instances, String hash, long version) {
-        Map<String, List<Listed>> applications =
-                instances.collect(Collectors.groupingBy(Listed::application, TreeMap::new, Collectors.toList()));
+    /** The document of applications, from the documents of their instances. */
+    static ObjectNode list(Map<String, List<ObjectNode>> applications, String hash, long version) {
         ObjectNode json = JSON.objectNode();
-        ArrayNode named = json.putObject("applications")
+        json.putObject("applications")
                 .put("versions__delta", Long.toString(version))
                 .put("apps__hashcode", hash)
-                .putArray("application");
-        applications.forEach((name, some) -> named.addObject()
-                .put("name", name)
-                .set("instance", new ArrayNode(JSON, Lists.transform(some, listed -> listed.document.get()))));
+                .set(
+                        "application",
+                        JsonChunks.array(Iterables.transform(
+                                applications.entrySet(), entry -> application(entry.getKey(), entry.getValue()))));
         return json;
     }
 
@@ -162,9 +172,7 @@ final class Applications {
      * The number of instances with each status, such as {@code DOWN_1_UP_2_}. A client whose own count differs fetches
      * the whole registry.
      */
-    static String hash(Stream<EurekaInstance> instances) {
-        Map<String, Integer> counts = new TreeMap<>();
-        instances.forEach(instance -> counts.merge(instance.status().name(), 1, Integer::sum));
+    static String hash(Map<String, Integer> counts) {
         StringBuilder hash = new StringBuilder();
         counts.forEach(
                 (status, count) -> hash.append(status).append('_').append(count).append('_'));

@@ -1,17 +1,19 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
@@ -20,14 +22,18 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.ListBody;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.records.ResolvedService;
-import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -41,7 +47,11 @@ final class EurekaService implements NonStreamingService {
     /** The {@code versions__delta} of a list that was selected by virtual address. */
     private static final long NO_VERSION = -1;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** The least size of an instance's document. */
+    private static final int DOCUMENT_BYTES = 600;
+
+    /** The memory that a list holds for each of its applications. */
+    private static final int APPLICATION_BYTES = 400;
 
     private final AdapterCalls store;
     private final Authorizer authorizer;
@@ -60,9 +70,16 @@ final class EurekaService implements NonStreamingService {
         this.store = store;
         this.applications = applications;
         this.writes = new EurekaWrites(applications, records, System::currentTimeMillis);
-        this.allApplications =
-                new ApplicationListCache(changes::registryVersion, () -> applications.list(instance -> true, 1));
+        this.allApplications = new ApplicationListCache(
+                changes::registryVersion, selected -> applications.list(instance -> true, 1, selected));
         this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
+    }
+
+    @Override
+    public ExchangeType exchangeType(RoutingContext request) {
+        return request.method() == HttpMethod.GET
+                ? ExchangeType.BIDI_STREAMING
+                : NonStreamingService.super.exchangeType(request);
     }
 
     @Override
@@ -88,19 +105,28 @@ final class EurekaService implements NonStreamingService {
 
     private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
         return switch (route.operation()) {
-            case GET_ALL -> list(context, json, () -> allApplications.bytes(json));
-            case GET_DELTA -> list(context, json, () -> delta.bytes(json));
+            case GET_ALL -> list(context, json, () -> allApplications.body(json, accountant(context)));
+            case GET_DELTA -> list(context, json, () -> delta.body(json, accountant(context)));
             case GET_VIP, GET_SECURE_VIP -> {
                 boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
                 Predicate<EurekaInstance> wanted = instance -> instance.hasVip(route.name(), secure);
-                yield list(context, json, () -> bytes(applications.list(wanted, NO_VERSION), json));
+                yield list(context, json, () -> body(applications.list(wanted, NO_VERSION, accountant(context)), json));
             }
             case GET_BY_ID ->
                 list(
                         context,
                         json,
-                        () -> bytes(root("instance", byId(route.name()).json()), json));
+                        () -> body(root("instance", byId(route.name()).json()), json));
             default -> application(context, route, json);
+        };
+    }
+
+    /** Accounts for the applications that are added to a list, by the number of their instances. */
+    private static IntConsumer accountant(ServiceRequestContext context) {
+        AtomicLong total = new AtomicLong();
+        return instances -> {
+            LargeHttpResponses.need(context, total.addAndGet(instances) * DOCUMENT_BYTES);
+            ListBody.retain(context, APPLICATION_BYTES + (long) Integer.BYTES * instances);
         };
     }
 
@@ -113,33 +139,37 @@ final class EurekaService implements NonStreamingService {
     }
 
     /** A list can be large, so it is serialized off the event loops. */
-    private CompletableFuture<HttpResponse> list(
-            ServiceRequestContext context, boolean json, Supplier<HttpData> bytes) {
+    private CompletableFuture<HttpResponse> list(ServiceRequestContext context, boolean json, Supplier<ListBody> body) {
         return requireRead(context, NameRange.ALL)
-                .thenApplyAsync(done -> response(context, bytes.get(), json), context.blockingTaskExecutor());
+                .thenApplyAsync(done -> body.get().send(context, type(json)), context.blockingTaskExecutor());
     }
 
     private CompletableFuture<HttpResponse> application(
             ServiceRequestContext context, EurekaRoute route, boolean json) {
         return requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
-                .thenApply(caller -> {
-                    List<ResolvedService> found = permitted(context, caller, route.name(), RequiredPermission::read);
-                    if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
-                        EurekaInstance instance = Applications.find(found, route.id());
-                        if (instance == null) {
-                            throw EurekaException.notFound();
-                        }
-                        return response(context, bytes(root("instance", instance.json()), json), json);
-                    }
-                    Collection<EurekaInstance> instances =
-                            Applications.instances(found).values();
-                    if (instances.isEmpty()) {
-                        throw EurekaException.notFound();
-                    }
-                    ObjectNode application =
-                            Applications.application(EurekaInstance.application(route.name()), instances);
-                    return response(context, bytes(root("application", application), json), json);
-                });
+                .thenApplyAsync(
+                        caller -> {
+                            List<ResolvedService> found =
+                                    permitted(context, caller, route.name(), RequiredPermission::read);
+                            if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+                                EurekaInstance instance = Applications.find(found, route.id());
+                                if (instance == null) {
+                                    throw EurekaException.notFound();
+                                }
+                                return body(root("instance", instance.json()), json)
+                                        .send(context, type(json));
+                            }
+                            List<EurekaInstance> instances = Applications.select(found, instance -> true);
+                            accountant(context).accept(instances.size());
+                            if (instances.isEmpty()) {
+                                throw EurekaException.notFound();
+                            }
+                            ObjectNode application = Applications.application(
+                                    EurekaInstance.application(route.name()),
+                                    Lists.transform(instances, EurekaInstance::json));
+                            return body(root("application", application), json).send(context, type(json));
+                        },
+                        context.blockingTaskExecutor());
     }
 
     /** A permission for some services of a namespace. */
@@ -206,7 +236,7 @@ final class EurekaService implements NonStreamingService {
                     .thenApply(caller -> HttpResponse.of(
                             HttpStatus.CONFLICT,
                             type(json),
-                            bytes(root("instance", newer.get().json()), json)));
+                            body(root("instance", newer.get().json()), json).head()));
         });
     }
 
@@ -229,17 +259,12 @@ final class EurekaService implements NonStreamingService {
         return root;
     }
 
-    static HttpData bytes(ObjectNode tree, boolean json) {
-        try {
-            return json ? HttpData.wrap(JSON.writeValueAsBytes(tree)) : HttpData.ofUtf8(EurekaXml.write(tree));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write the response as JSON", e);
-        }
+    static ListBody body(ObjectNode tree, boolean json) {
+        return ListBody.of(chunks(tree, json));
     }
 
-    private static HttpResponse response(ServiceRequestContext context, HttpData bytes, boolean json) {
-        LargeHttpResponses.need(context, bytes.length());
-        return LargeHttpResponses.send(context, type(json), bytes);
+    static Iterator<HttpData> chunks(ObjectNode tree, boolean json) {
+        return json ? new JsonChunks(tree, false) : EurekaXml.chunks(tree);
     }
 
     private static MediaType type(boolean json) {

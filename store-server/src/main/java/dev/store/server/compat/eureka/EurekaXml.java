@@ -4,13 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Iterables;
+import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.http.JsonChunks;
+import dev.store.server.core.http.LargeHttpResponses;
 import java.io.ByteArrayInputStream;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import javax.xml.XMLConstants;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between XML and the tree of Eureka's JSON format. Attributes are fields that start with {@code @}, and the
@@ -92,11 +101,37 @@ final class EurekaXml {
         return entries;
     }
 
-    /** Writes a tree whose only field is the root element. */
-    static String write(JsonNode root) {
-        StringBuilder xml = new StringBuilder(1_024);
-        root.properties().forEach(entry -> write(xml, entry.getKey(), entry.getValue()));
-        return xml.toString();
+    /** Writes a tree whose only field is the root element, in chunks. It may contain {@linkplain JsonChunks#array lazy arrays}. */
+    static Iterator<HttpData> chunks(JsonNode root) {
+        Iterator<String> parts = children(root).iterator();
+        return new AbstractIterator<>() {
+            @Override
+            protected @Nullable HttpData computeNext() {
+                StringBuilder xml = new StringBuilder();
+                while (xml.length() < LargeHttpResponses.BYTES && parts.hasNext()) {
+                    xml.append(parts.next());
+                }
+                return xml.isEmpty() ? endOfData() : HttpData.ofUtf8(xml.toString());
+            }
+        };
+    }
+
+    private static Iterable<String> children(JsonNode parent) {
+        return FluentIterable.from(parent.properties())
+                .transformAndConcat(field -> parts(field.getKey(), field.getValue()));
+    }
+
+    private static Iterable<String> parts(String name, JsonNode value) {
+        Iterable<? extends JsonNode> elements = JsonChunks.lazyElements(value);
+        if (elements != null) {
+            return FluentIterable.from(elements).transformAndConcat(element -> parts(name, element));
+        }
+        if (Iterables.any(value, JsonNode::isPojo)) {
+            return Iterables.concat(List.of("<" + name + ">"), children(value), List.of("</" + name + ">"));
+        }
+        StringBuilder xml = new StringBuilder();
+        write(xml, name, value);
+        return List.of(xml.toString());
     }
 
     private static void write(StringBuilder xml, String name, JsonNode value) {

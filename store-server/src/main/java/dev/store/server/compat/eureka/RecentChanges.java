@@ -1,25 +1,30 @@
 package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the registry changes of the last three minutes, which Eureka clients fetch as {@code apps/delta} and apply to
@@ -35,6 +40,9 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     private static final int MAX_DELETIONS = 10_000;
 
+    /** The memory for the updates, and as much for the deletions. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
     private final Applications applications;
     private final Executor background;
     private final LongSupplier nanos;
@@ -47,15 +55,51 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     /** The services of each application at the last comparison. Guarded by this, as are the following fields. */
     private final Map<String, List<ResolvedService>> known = new HashMap<>();
 
-    /** The oldest change comes first. An instance is in at most one of the two maps. */
-    private final Map<Key, Change> updates = new LinkedHashMap<>();
+    /** The number of instances in {@link #known} with each status. */
+    private final Map<String, Integer> statuses = new TreeMap<>();
 
-    private final Map<Key, Change> deletions = new LinkedHashMap<>();
+    /** An instance is in at most one of these two. */
+    private final Changes updates = new Changes();
+
+    private final Changes deletions = new Changes();
+
+    /** When the updates last outgrew their memory. Until that expires, every instance counts as updated. */
+    private @Nullable Long overflowNanos;
+
     private long deltaVersion;
 
     private record Key(String application, String id) {}
 
-    /** The state is encoded, because every instance of the registry can have a change. */
+    /** The last change of some instances, the oldest first. */
+    private static final class Changes {
+        private final Map<Key, Change> byKey = new LinkedHashMap<>();
+        private long bytes;
+
+        void add(Key key, Change change) {
+            byKey.put(key, change);
+            bytes += sizeBytes(key, change);
+        }
+
+        void remove(Key key) {
+            Change change = byKey.remove(key);
+            bytes -= change == null ? 0 : sizeBytes(key, change);
+        }
+
+        /** Removes the oldest changes for as long as the condition holds, and returns their number. */
+        int removeWhile(Predicate<Change> condition) {
+            int before = byKey.size();
+            while (!byKey.isEmpty() && condition.test(byKey.values().iterator().next())) {
+                remove(byKey.keySet().iterator().next());
+            }
+            return before - byKey.size();
+        }
+
+        private static long sizeBytes(Key key, Change change) {
+            return 200L + key.application.length() + key.id.length() + change.state.size();
+        }
+    }
+
+    /** @param state the encoded state of a deleted instance; empty for an update, whose state is in {@link #known} */
     private record Change(long atNanos, ByteString state, boolean isProtected) {
         EurekaInstance instance() {
             try {
@@ -79,7 +123,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     /** A number that rises with each change of any service. Starts the tracking. */
     long registryVersion() {
-        if (startTracking()) {
+        if (!tracking.getAndSet(true)) {
             schedule();
         }
         return registryVersion.get();
@@ -87,7 +131,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     /** Catches up with the registry, and returns a number that rises whenever {@link #list} changes. Starts the tracking. */
     synchronized long deltaVersion() {
-        startTracking();
+        tracking.set(true);
         if (allOutdated.getAndSet(false)) {
             outdated.addAll(known.keySet());
             outdated.addAll(applications.names());
@@ -96,29 +140,34 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
             outdated.remove(application);
             compare(application);
         }
-        expire(updates, Integer.MAX_VALUE);
-        expire(deletions, MAX_DELETIONS);
+        expire();
         return deltaVersion;
     }
 
     /** The changes as of the last call of {@link #deltaVersion}, with the hash of the whole registry at that time. */
-    synchronized ObjectNode list() {
-        applications.requireListable();
-        return Applications.list(
-                Stream.concat(
-                        listed(updates, EurekaInstance::json),
-                        listed(deletions, instance -> instance.json(EurekaInstance.DELETED))),
-                Applications.hash(known.values().stream()
-                        .flatMap(services -> Applications.instances(services).values().stream())),
-                deltaVersion);
-    }
-
-    private static Stream<Applications.Listed> listed(
-            Map<Key, Change> changes, Function<EurekaInstance, ObjectNode> render) {
-        return changes.entrySet().stream().map(entry -> {
-            Change change = entry.getValue();
-            return new Applications.Listed(entry.getKey().application, () -> render.apply(change.instance()));
+    synchronized ObjectNode list(IntConsumer selected) {
+        boolean all = overflowNanos != null;
+        Map<String, List<ObjectNode>> listed = new TreeMap<>();
+        for (String name : all
+                ? known.keySet()
+                : updates.byKey.keySet().stream().map(Key::application).collect(Collectors.toSet())) {
+            List<EurekaInstance> updated = Applications.select(
+                    known.getOrDefault(name, List.of()),
+                    instance -> all || updates.byKey.containsKey(new Key(name, instance.id())));
+            selected.accept(updated.size());
+            listed.put(name, Lists.transform(updated, EurekaInstance::json));
+        }
+        Map<String, List<Change>> deleted = new HashMap<>();
+        deletions.byKey.forEach((key, change) -> deleted.computeIfAbsent(key.application, name -> new ArrayList<>())
+                .add(change));
+        deleted.forEach((name, changes) -> {
+            selected.accept(changes.size());
+            listed.merge(
+                    name,
+                    Lists.transform(changes, change -> change.instance().json(EurekaInstance.DELETED)),
+                    (one, other) -> new ConcatenatedList<>(List.of(one, other)));
         });
+        return Applications.list(listed, Applications.hash(statuses), deltaVersion);
     }
 
     @Override
@@ -141,14 +190,6 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         }
     }
 
-    /** Returns whether the tracking was off. */
-    private boolean startTracking() {
-        if (!tracking.get()) {
-            applications.requireListable();
-        }
-        return !tracking.getAndSet(true);
-    }
-
     private void schedule() {
         if (!scheduled.getAndSet(true)) {
             background.execute(() -> {
@@ -163,14 +204,22 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         Map<String, EurekaInstance> now = Applications.instances(services);
         Map<String, EurekaInstance> before = Applications.instances(known.getOrDefault(application, List.of()));
         now.forEach((id, instance) -> {
-            if (!instance.equals(before.get(id))) {
-                record(updates, new Key(application, id), instance);
+            EurekaInstance old = before.remove(id);
+            if (!instance.equals(old)) {
+                if (old != null) {
+                    count(old, -1);
+                }
+                count(instance, 1);
+                record(updates, new Key(application, id), ByteString.EMPTY, false);
             }
         });
         before.forEach((id, instance) -> {
-            if (!now.containsKey(id)) {
-                record(deletions, new Key(application, id), instance);
-            }
+            count(instance, -1);
+            record(
+                    deletions,
+                    new Key(application, id),
+                    instance.state().toBuilder().clearNode().build().toByteString(),
+                    instance.isProtected());
         });
         if (now.isEmpty()) {
             known.remove(application);
@@ -179,24 +228,31 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         }
     }
 
-    private void record(Map<Key, Change> changes, Key key, EurekaInstance instance) {
-        updates.remove(key);
-        deletions.remove(key);
-        changes.put(
-                key,
-                new Change(
-                        nanos.getAsLong(),
-                        instance.state().toBuilder().clearNode().build().toByteString(),
-                        instance.isProtected()));
-        deltaVersion++;
+    private void count(EurekaInstance instance, int change) {
+        statuses.merge(instance.status().name(), change, Integer::sum);
+        statuses.remove(instance.status().name(), 0);
     }
 
-    private void expire(Map<Key, Change> changes, int maxSize) {
+    private void record(Changes changes, Key key, ByteString state, boolean isProtected) {
+        updates.remove(key);
+        deletions.remove(key);
+        changes.add(key, new Change(nanos.getAsLong(), state, isProtected));
+        deltaVersion++;
+        expire();
+    }
+
+    private void expire() {
         long now = nanos.getAsLong();
-        Iterator<Change> oldest = changes.values().iterator();
-        while (oldest.hasNext() && (now - oldest.next().atNanos > RETENTION_NANOS || changes.size() > maxSize)) {
-            oldest.remove();
+        if (updates.bytes > MAX_BYTES) {
+            overflowNanos = now;
+            deltaVersion += updates.removeWhile(change -> true);
+        } else if (overflowNanos != null && now - overflowNanos > RETENTION_NANOS) {
+            overflowNanos = null;
             deltaVersion++;
         }
+        Predicate<Change> old = change -> now - change.atNanos > RETENTION_NANOS;
+        deltaVersion += updates.removeWhile(old);
+        deltaVersion += deletions.removeWhile(
+                old.or(change -> deletions.byKey.size() > MAX_DELETIONS || deletions.bytes > MAX_BYTES));
     }
 }

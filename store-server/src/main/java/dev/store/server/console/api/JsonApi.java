@@ -15,6 +15,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ResolveRequest;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.ApiErrors;
 import dev.store.server.core.http.ProtoJson;
@@ -136,6 +137,9 @@ public final class JsonApi implements HttpService {
     private CompletableFuture<HttpResponse> call(ServiceRequestContext context, ApiMethod method, Message request) {
         if (context.isCancelled() || context.log().isComplete()) {
             throw new StoreException(ErrorCode.CANCELED, "the client disconnected");
+        }
+        if (request instanceof ResolveRequest resolve) {
+            return ResolveJson.respond(context, store.channelFor(context), options(context), resolve);
         }
         ClientCall<Message, Message> call = store.channelFor(context).newCall(method.grpc(), options(context));
         CompletableFuture<HttpResponse> response = method.isStream()

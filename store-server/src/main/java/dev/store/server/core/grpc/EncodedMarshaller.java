@@ -1,5 +1,6 @@
 package dev.store.server.core.grpc;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -47,6 +48,14 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
         throw new UnsupportedOperationException("a server only writes encoded responses");
     }
 
+    /** The bytes of a response that the in-process transport delivers. A response that is a byte string is not copied. */
+    public static ByteString read(InputStream stream) throws IOException {
+        return stream instanceof EncodedMarshaller<?>.EncodedStream encoded
+                        && encoded.response instanceof ByteString bytes
+                ? bytes
+                : ByteString.readFrom(stream);
+    }
+
     private final class EncodedStream extends InputStream implements Drainable, KnownLength {
         private @Nullable T response;
         private @Nullable InputStream partial;
@@ -85,7 +94,11 @@ public final class EncodedMarshaller<T> implements MethodDescriptor.Marshaller<T
         /** Transports that read instead of drain (the in-process one) get an ordinary stream. */
         private InputStream bytes() throws IOException {
             InputStream open = partial;
-            if (open == null) {
+            if (open == null && response instanceof ByteString bytes) {
+                response = null;
+                open = bytes.newInput();
+                partial = open;
+            } else if (open == null) {
                 ByteArrayOutputStream copy = new ByteArrayOutputStream();
                 drainTo(copy);
                 open = new ByteArrayInputStream(copy.toByteArray());

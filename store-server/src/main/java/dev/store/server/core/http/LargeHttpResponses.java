@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Bounds the memory of large HTTP responses.
@@ -30,9 +28,6 @@ import java.util.stream.Stream;
 public final class LargeHttpResponses {
     /** Responses of at least this size are large. */
     public static final int BYTES = 64 << 10;
-
-    /** More instances than a released version could hold on the default heap, so limits above it refuse nothing that one served. */
-    public static final int LARGE_REGISTRY = 110_000;
 
     /** Shorter than the 10 s after which Armeria sends its own timeout response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
@@ -95,37 +90,6 @@ public final class LargeHttpResponses {
             throw new NoPermitException();
         }
         releaseOnCompletion(request);
-    }
-
-    /**
-     * Refuses a list that is too large to build. A member holds far more instances than it can convert to JSON at once.
-     *
-     * @param defaultMax the limit with the default heap
-     */
-    public static void requireListable(String unit, long count, int defaultMax) {
-        long max = scaled(defaultMax);
-        if (count > max) {
-            throw new StoreException(
-                    ErrorCode.RESULT_TOO_LARGE,
-                    unit + " in the response: more than " + max
-                            + " (expected: at most that; query single services, or raise -Xmx)");
-        }
-    }
-
-    /** Scales a limit from the default heap to a larger one, without rounding the factor down. */
-    static long scaled(int defaultMax) {
-        return defaultMax * Math.max(512, Runtime.getRuntime().maxMemory() >> 20) / 512;
-    }
-
-    /** The limit on a list that is drawn from this many instances. It applies only to a registry that fills much of the heap. */
-    public static int limitAmong(int instances, int defaultMax) {
-        return instances > scaled(LARGE_REGISTRY) ? defaultMax : Integer.MAX_VALUE;
-    }
-
-    /** Applies {@link #requireListable} to the elements of a stream as they pass. */
-    public static <T> Stream<T> listable(String unit, Stream<T> elements, int defaultMax) {
-        AtomicLong count = new AtomicLong();
-        return elements.peek(element -> requireListable(unit, count.incrementAndGet(), defaultMax));
     }
 
     private static CompletableFuture<Void> permit(ServiceRequestContext request) {

@@ -12,8 +12,8 @@ import dev.store.api.v1.DiscoveryGrpc.DiscoveryBlockingStub;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
-import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.Routes;
+import dev.store.server.core.records.ServiceDirectory;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -24,12 +24,18 @@ public final class AutoscalingRoute implements HttpAdapter {
     private static final List<String> PARAMETERS = List.of("namespace", "service", "sum", "tag");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final ServiceDirectory directory;
+
+    public AutoscalingRoute(ServiceDirectory directory) {
+        this.directory = directory;
+    }
+
     @Override
     public void open(Routes routes, AdapterCalls store) {
         routes.add("/autoscaling", (context, request) -> respond(context, store));
     }
 
-    private static HttpResponse respond(ServiceRequestContext context, AdapterCalls store) {
+    private HttpResponse respond(ServiceRequestContext context, AdapterCalls store) {
         if (context.method() != HttpMethod.GET) {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
@@ -48,23 +54,17 @@ public final class AutoscalingRoute implements HttpAdapter {
         }
         // Call on behalf of the requester, so that its permissions apply.
         DiscoveryBlockingStub discovery = DiscoveryGrpc.newBlockingStub(store.channelFor(context));
-        // The response is small, but the pages that it is computed from can be large.
-        return HttpResponse.of(LargeHttpResponses.gather(
-                        context,
-                        () -> CompletableFuture.supplyAsync(
-                                () -> count(discovery, query), context.blockingTaskExecutor()))
-                .exceptionally(failure -> HttpErrors.response(
-                        GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
+        return HttpResponse.of(
+                CompletableFuture.supplyAsync(() -> count(discovery, context), context.blockingTaskExecutor())
+                        .exceptionally(failure -> HttpErrors.response(
+                                GrpcErrors.toGrpc(GrpcErrors.unwrap(failure)).getStatus())));
     }
 
-    private static HttpResponse count(DiscoveryBlockingStub discovery, QueryParams query) {
-        ServiceTotals totals = new ServiceTotals(query.get("sum", ""));
-        InstancePages.forEach(
-                discovery.withDeadlineAfter(TIMEOUT),
-                query.get("namespace", ""),
-                query.get("service", ""),
-                query.getAll("tag"),
-                page -> page.forEach(totals::add));
+    private HttpResponse count(DiscoveryBlockingStub discovery, ServiceRequestContext context) {
+        ServiceTotals totals = new ServiceTotals(context.queryParams().get("sum", ""));
+        new ReadableInstances(directory, discovery.withDeadlineAfter(TIMEOUT), context)
+                .selected()
+                .forEach(totals::add);
         return HttpResponse.of(MediaType.JSON, totals.json() + "\n");
     }
 

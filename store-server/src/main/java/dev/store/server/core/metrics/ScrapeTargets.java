@@ -1,6 +1,7 @@
 package dev.store.server.core.metrics;
 
-import com.linecorp.armeria.common.HttpData;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.FluentIterable;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -10,18 +11,17 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.DiscoveryGrpc.DiscoveryBlockingStub;
-import dev.store.api.v1.ListServicesRequest;
-import dev.store.api.v1.ListServicesResponse;
-import dev.store.api.v1.ServiceSummary;
+import dev.store.api.v1.HealthStatus;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
+import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.ListBody;
 import dev.store.server.core.http.Routes;
+import dev.store.server.core.records.ServiceDirectory;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +35,18 @@ public final class ScrapeTargets implements HttpAdapter {
     private static final Set<String> PARAMETERS = new TreeSet<>(Set.of("namespace", "service", "tag", "passing"));
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final ServiceDirectory directory;
+
+    public ScrapeTargets(ServiceDirectory directory) {
+        this.directory = directory;
+    }
+
     @Override
     public void open(Routes routes, AdapterCalls store) {
         routes.add(PATH, (context, request) -> respond(context, request, store));
     }
 
-    private static HttpResponse respond(ServiceRequestContext context, HttpRequest request, AdapterCalls store) {
+    private HttpResponse respond(ServiceRequestContext context, HttpRequest request, AdapterCalls store) {
         if (request.method() != HttpMethod.GET) {
             return HttpErrors.notAllowed(HttpMethod.GET);
         }
@@ -69,31 +75,13 @@ public final class ScrapeTargets implements HttpAdapter {
         return HttpErrors.response(Status.Code.INVALID_ARGUMENT, message);
     }
 
-    private static HttpResponse respond(
-            ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
+    private HttpResponse respond(ServiceRequestContext context, DiscoveryBlockingStub services, boolean passing) {
         QueryParams wanted = context.queryParams();
         String namespace = wanted.get("namespace", "");
         TargetGroups groups = new TargetGroups(namespace.isEmpty() ? "default" : namespace);
-        List<String> names = wanted.getAll("service");
-        for (String service : names.isEmpty() ? all(services, namespace) : names) {
-            InstancePages.forEach(
-                    services, namespace, service, wanted.getAll("tag"), page -> groups.add(page, passing));
-        }
-        HttpData json = HttpData.wrap(groups.json());
-        LargeHttpResponses.need(context, json.length());
-        return LargeHttpResponses.send(context, MediaType.JSON, json);
-    }
-
-    private static List<String> all(DiscoveryBlockingStub services, String namespace) {
-        List<String> names = new ArrayList<>();
-        ListServicesResponse page;
-        do {
-            page = services.listServices(ListServicesRequest.newBuilder()
-                    .setNamespace(namespace)
-                    .setAfter(names.isEmpty() ? "" : names.get(names.size() - 1))
-                    .build());
-            page.getServicesList().stream().map(ServiceSummary::getService).forEach(names::add);
-        } while (page.getMore());
-        return names;
+        Iterable<JsonNode> targets = FluentIterable.from(new ReadableInstances(directory, services, context).selected())
+                .filter(state -> !passing || state.getStatus() == HealthStatus.HEALTH_STATUS_PASSING)
+                .transform(groups::group);
+        return ListBody.of(new JsonChunks(JsonChunks.array(targets), false)).send(context, MediaType.JSON);
     }
 }

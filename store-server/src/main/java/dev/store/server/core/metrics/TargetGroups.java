@@ -1,16 +1,11 @@
 package dev.store.server.core.metrics;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import dev.store.api.v1.HealthStatus;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.server.core.http.LargeHttpResponses;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,54 +21,16 @@ final class TargetGroups {
     private static final String META = "__meta_store_";
 
     private final String namespace;
-    private final ByteArrayOutputStream text = new ByteArrayOutputStream();
-    private final JsonGenerator json;
-    private int count;
 
     TargetGroups(String namespace) {
         this.namespace = namespace;
-        try {
-            json = new JsonFactory().createGenerator(text);
-            json.writeStartArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
-    /**
-     * @param passing whether to include only passing instances
-     */
-    void add(List<InstanceState> instances, boolean passing) {
-        try {
-            for (InstanceState each : instances) {
-                if (passing && each.getStatus() != HealthStatus.HEALTH_STATUS_PASSING) {
-                    continue;
-                }
-                json.writeStartObject();
-                json.writeArrayFieldStart("targets");
-                json.writeString(target(each.getInstance()));
-                json.writeEndArray();
-                json.writeObjectFieldStart("labels");
-                for (Map.Entry<String, String> label : labels(each).entrySet()) {
-                    json.writeStringField(label.getKey(), label.getValue());
-                }
-                json.writeEndObject();
-                json.writeEndObject();
-                LargeHttpResponses.requireListable("targets", ++count, LargeHttpResponses.LARGE_REGISTRY);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    byte[] json() {
-        try {
-            json.writeEndArray();
-            json.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toByteArray();
+    JsonNode group(InstanceState state) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.putArray("targets").add(target(state.getInstance()));
+        labels(state).forEach(json.putObject("labels")::put);
+        return json;
     }
 
     static String target(Instance instance) {

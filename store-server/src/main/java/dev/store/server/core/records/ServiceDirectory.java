@@ -2,6 +2,7 @@ package dev.store.server.core.records;
 
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.ResolveRequest;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -14,6 +15,19 @@ import org.jspecify.annotations.Nullable;
  * {@link Records#reached}; a caller that needs newer data first waits with {@link Records#fresh}.
  */
 public interface ServiceDirectory {
+    /**
+     * A request that is authorized and validated like any other for the service, and returns its revision without instances. An
+     * adapter then reads those from here one at a time, because a response would have to be decoded as a whole.
+     */
+    static ResolveRequest.Builder probe(String namespace, String service) {
+        return ResolveRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(service)
+                .setEvery(true)
+                .setLimit(1)
+                .setAfter(InstanceRef.newBuilder().setNode(String.valueOf(Character.MAX_VALUE)));
+    }
+
     /** The current state of a service; null if it is unknown. The same object is returned until the service changes. */
     @Nullable
     ResolvedService service(String namespace, String name);

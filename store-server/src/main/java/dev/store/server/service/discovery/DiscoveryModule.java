@@ -9,7 +9,9 @@ import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.concurrent.RetentionClock;
+import dev.store.server.core.metrics.AutoscalingRoute;
 import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.metrics.ScrapeTargets;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
@@ -83,6 +85,7 @@ public final class DiscoveryModule implements ServerModule {
                 view, watchSources(context), context.threads().watches());
         view.follow(opened);
         watches = opened;
+        ports.http().add(new ScrapeTargets(known())).add(new AutoscalingRoute(known()));
         ports.grpc().add(service.bound(opened, context.threads().watches()));
     }
 

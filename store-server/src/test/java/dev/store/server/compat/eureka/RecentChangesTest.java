@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.server.core.http.JsonChunks;
+import dev.store.server.core.http.ListBody;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
@@ -53,7 +55,8 @@ class RecentChangesTest {
 
     private JsonNode delta() {
         changes.deltaVersion();
-        return changes.list();
+        return EurekaService.parseRegistration(
+                ListBody.of(new JsonChunks(changes.list(count -> {}), false)).head());
     }
 
     private void put(String service, String address) {

@@ -30,7 +30,8 @@ class RegistrationFuzzTest {
                 Instance taken = EurekaRegistration.of(EurekaService.parseRegistration(HttpData.ofUtf8(text)), "A");
                 InstanceState state =
                         InstanceState.newBuilder().setInstance(taken).build();
-                String shown = EurekaService.bytes(new EurekaInstance(state, false).json("ADDED"), false)
+                String shown = EurekaService.body(new EurekaInstance(state, false).json("ADDED"), false)
+                        .head()
                         .toStringUtf8();
                 assertThat(EurekaXml.read(("<a>" + shown + "</a>").getBytes(java.nio.charset.StandardCharsets.UTF_8)))
                         .isNotNull();

@@ -2,6 +2,7 @@ package dev.store.server.compat.consul.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.api.v1.AccessAction;
@@ -21,6 +22,8 @@ import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
 import dev.store.server.compat.consul.request.ServiceReads;
+import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import java.time.Duration;
@@ -29,7 +32,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The routes below {@code /v1/agent/} that show the services and checks of the caller's host. */
@@ -74,9 +78,11 @@ public final class AgentRoutes {
         return request.backend()
                 .requireSomeService(request)
                 .thenCompose(permissions -> ownInstances(request, permissions))
-                .thenApply(ownInstances -> byId(ownInstances, "ID", () -> ownInstances.stream()
-                        .map(state -> new ConsulInstanceJson(state, request.datacenter()).agentService())
-                        .filter(filter)));
+                .thenApply(ownInstances -> byId(
+                        ownInstances,
+                        "ID",
+                        filter,
+                        state -> List.of(new ConsulInstanceJson(state, request.datacenter()).agentService())));
     }
 
     private CompletableFuture<ConsulResponse> checks(ConsulRequest request) {
@@ -86,24 +92,26 @@ public final class AgentRoutes {
                 .thenCompose(permissions -> ownInstances(request, permissions).thenApply(ownInstances -> {
                     ResolvedInstance node =
                             request.backend().services().node(permissions.namespace(), request.callerAddress());
-                    List<InstanceState> owners = new ArrayList<>(ownInstances);
+                    List<InstanceState> owners = ownInstances;
                     if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
-                        owners.add(node.state());
+                        owners = new ConcatenatedList<>(List.of(ownInstances, List.of(node.state())));
                     }
-                    return byId(ownInstances, "CheckID", () -> owners.stream()
-                            .flatMap(state -> outputs.checks(permissions.namespace(), state).stream())
-                            .filter(check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK))
-                            .filter(filter));
+                    return byId(
+                            owners,
+                            "CheckID",
+                            filter.and(check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK)),
+                            state -> outputs.checks(permissions.namespace(), state));
                 }));
     }
 
     private static ConsulResponse byId(
-            List<InstanceState> instances, String field, Supplier<Stream<ObjectNode>> objects) {
-        return ConsulResponse.json(ServiceReads.estimatedBytes(instances), () -> {
-            ObjectNode json = ConsulJson.object();
-            objects.get().forEach(object -> json.set(object.path(field).asText(), object));
-            return json;
-        });
+            List<InstanceState> instances,
+            String field,
+            Predicate<JsonNode> wanted,
+            Function<InstanceState, List<ObjectNode>> render) {
+        return ConsulResponse.json(
+                ServiceReads.estimatedBytes(instances),
+                () -> ConsulJson.lazyObject(Lists.transform(instances, render::apply), wanted, field));
     }
 
     /** An instance, and a revision up to which it is known to be current. */
@@ -170,21 +178,22 @@ public final class AgentRoutes {
      */
     private CompletableFuture<ConsulResponse> healthOfName(ConsulRequest request) {
         String name = request.name("service name");
-        return ServiceReads.exactly(request, name).thenApply(found -> {
-            List<InstanceState> all = found.instances().stream()
-                    .filter(state -> !StoredFields.source(state.getInstance()).equals(StoredFields.CATALOG))
-                    .toList();
-            List<InstanceState> ownInstances = all.stream()
-                    .filter(state -> InstanceIdLookup.isOwn(state, request.callerAddress()))
-                    .toList();
-            List<ObjectNode> list = (ownInstances.isEmpty() ? all : ownInstances)
-                    .stream().map(state -> health(request, state)).toList();
-            String status = list.isEmpty()
-                    ? "ServiceName " + request.pathSuffix() + " Not Found"
-                    : worst(list.stream()
-                            .map(each -> each.path("AggregatedStatus").asText()));
-            return withStatus(request, ConsulJson.array().addAll(list), status);
-        });
+        return ServiceReads.exactly(request, name)
+                .thenApplyAsync(
+                        found -> {
+                            List<InstanceState> all = LazyLists.filter(
+                                    found.instances(), state -> !StoredFields.source(state.getInstance())
+                                            .equals(StoredFields.CATALOG));
+                            List<InstanceState> ownInstances = LazyLists.filter(
+                                    all, state -> InstanceIdLookup.isOwn(state, request.callerAddress()));
+                            List<InstanceState> shown = ownInstances.isEmpty() ? all : ownInstances;
+                            String status = shown.isEmpty()
+                                    ? "ServiceName " + request.pathSuffix() + " Not Found"
+                                    : worst(shown.stream().map(AgentRoutes::status));
+                            return withStatus(
+                                    request, ConsulJson.lazyArray(shown, state -> health(request, state)), status);
+                        },
+                        request.context().blockingTaskExecutor());
     }
 
     private ObjectNode health(ConsulRequest request, InstanceState state) {
@@ -192,13 +201,15 @@ public final class AgentRoutes {
         if (state.hasNode()) {
             checks.addAll(outputs.checks(ConsulBackend.namespace(request), state.getNode()));
         }
-        String status =
-                state.getInstance().getDraining() ? "maintenance" : ConsulCheckJson.statusName(state.getStatus());
         ObjectNode json = ConsulJson.object()
-                .put("AggregatedStatus", status)
+                .put("AggregatedStatus", status(state))
                 .set("Service", new ConsulInstanceJson(state, request.datacenter()).agentService());
         json.putArray("Checks").addAll(checks);
         return json;
+    }
+
+    private static String status(InstanceState state) {
+        return state.getInstance().getDraining() ? "maintenance" : ConsulCheckJson.statusName(state.getStatus());
     }
 
     private static String worst(Stream<String> states) {

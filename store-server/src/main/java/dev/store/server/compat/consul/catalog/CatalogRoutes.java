@@ -1,8 +1,9 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.filter.ConsulFilter;
 import dev.store.server.compat.consul.filter.FilterType;
@@ -16,19 +17,17 @@ import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.ServiceReads;
-import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
+import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.records.Instances;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * registered them.
  */
 public final class CatalogRoutes {
-    private static final int MAX_LISTED = 100_000;
-
     private static final List<String> STATES =
             List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
 
@@ -82,14 +79,13 @@ public final class CatalogRoutes {
                 new InstanceListCache.CacheKey(route, request.namespace(), service, passing);
         BlockingQueries.Query query =
                 (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
-                    ConsulResponse response = list(found, known, () -> onWantedNodes(request, found)
-                            .sorted(near(request, (InstanceState state) -> Instances.host(state.getInstance()))
-                                    .thenComparing(ConsulInstanceJson.ORDER))
-                            .map(state -> new ConsulInstanceJson(state, request.datacenter()))
-                            .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
-                            .filter(shown -> !connect || shown.isConnectNative())
-                            .map(render)
-                            .filter(filter));
+                    ConsulResponse response =
+                            list(found, known, () -> FluentIterable.from(sorted(request, onWantedNodes(request, found)))
+                                    .transform(state -> new ConsulInstanceJson(state, request.datacenter()))
+                                    .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
+                                    .filter(shown -> !connect || shown.isConnectNative())
+                                    .transform(render::apply)
+                                    .filter(filter::test));
                     return InstanceListCache.isCacheable(request, service)
                             ? listCache.serializeAndCache(request, cacheKey, found, response)
                             : response.completed();
@@ -100,29 +96,26 @@ public final class CatalogRoutes {
                 listCache.cached(request, cacheKey, query));
     }
 
-    private static Stream<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
-        return found.instances().stream()
-                .filter(state -> !request.params().has("node-meta")
-                        || CatalogNode.of(state).matchesNodeMeta(request.params()));
+    private static List<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
+        return request.params().has("node-meta")
+                ? LazyLists.filter(
+                        found.instances(), state -> CatalogNode.of(state).matchesNodeMeta(request.params()))
+                : found.instances();
     }
 
-    /** Store measures no round-trip times, so {@code ?near=} only puts the named node first. */
-    private static <T> Comparator<T> near(ConsulRequest request, Function<T, String> node) {
-        String near = request.params().text("near");
-        String name = near.equals("_agent") || near.equals("_ip") ? request.callerAddress() : near;
-        return Comparator.comparing(item -> !node.apply(item).equalsIgnoreCase(name));
+    private static List<InstanceState> sorted(ConsulRequest request, List<InstanceState> instances) {
+        List<List<InstanceState>> groups = Lists.transform(instances, List::of);
+        return LazyLists.sorted(
+                groups,
+                state -> true,
+                state -> CatalogOrder.of(
+                        request,
+                        Instances.host(state.getInstance()),
+                        state.getInstance().getId()));
     }
 
-    private static Stream<ObjectNode> listable(ServiceReads.Result found, Stream<ObjectNode> objects) {
-        return LargeHttpResponses.listable(
-                "nodes and checks",
-                objects,
-                LargeHttpResponses.limitAmong(found.instances().size(), MAX_LISTED));
-    }
-
-    private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Stream<ObjectNode>> objects) {
-        return ConsulResponse.json(found.estimatedBytes(), () -> ConsulJson.array()
-                        .addAll(listable(found, objects.get()).toList()))
+    private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Iterable<ObjectNode>> objects) {
+        return ConsulResponse.json(found.estimatedBytes(), () -> JsonChunks.array(objects.get()))
                 .withIndex(found.index(known));
     }
 
@@ -138,56 +131,61 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.ROW);
         boolean filtered = request.params().has("filter");
         return all(request, (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
-                    Map<String, TreeSet<String>> tags = new TreeMap<>();
-                    onWantedNodes(request, found)
-                            .filter(state -> !filtered
-                                    || filter.test(
-                                            new ConsulInstanceJson(state, request.datacenter()).catalogService()))
-                            .map(InstanceState::getInstance)
-                            .forEach(instance -> tags.computeIfAbsent(instance.getService(), name -> new TreeSet<>())
-                                    .addAll(ConsulInstanceJson.tags(instance)));
-                    ObjectNode json = ConsulJson.object();
-                    tags.forEach((name, some) -> json.set(name, ConsulJson.array(some)));
-                    return json;
+                    List<InstanceState> instances = onWantedNodes(request, found);
+                    if (filtered) {
+                        instances = LazyLists.filter(
+                                instances,
+                                state -> filter.test(
+                                        new ConsulInstanceJson(state, request.datacenter()).catalogService()));
+                    }
+                    return ServiceTags.of(request.context(), instances);
                 })
                 .withIndex(found.index(known)));
     }
 
-    /** All nodes by case-insensitive name: those with a record, those with an instance, and the caller's own. */
-    private static Map<String, CatalogNode> nodes(ConsulRequest request, ServiceReads.Result found) {
-        Map<String, CatalogNode> nodes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Stream.concat(found.nodes().stream(), found.instances().stream())
-                .forEach(state ->
-                        nodes.computeIfAbsent(Instances.host(state.getInstance()), name -> CatalogNode.of(state)));
-        nodes.computeIfAbsent(request.callerAddress(), CatalogNode::ofHost);
-        return nodes;
+    /** The nodes with a record, those with an instance, and the caller's own. Of several with one name, the first counts. */
+    private static List<CatalogNode> candidates(ConsulRequest request, ServiceReads.Result found) {
+        return new ConcatenatedList<>(List.of(
+                Lists.transform(found.nodes(), CatalogNode::of),
+                Lists.transform(found.instances(), CatalogNode::of),
+                List.of(CatalogNode.ofHost(request.callerAddress()))));
+    }
+
+    private static Optional<CatalogNode> named(ConsulRequest request, ServiceReads.Result found, String name) {
+        return candidates(request, found).stream()
+                .filter(node -> node.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    private static List<CatalogNode> nodes(
+            ConsulRequest request, ServiceReads.Result found, Predicate<CatalogNode> wanted) {
+        List<List<CatalogNode>> groups = Lists.transform(candidates(request, found), List::of);
+        return LazyLists.filter(
+                LazyLists.distinct(groups, node -> true, node -> CatalogOrder.of(request, node.name(), "")), wanted);
     }
 
     private static CompletableFuture<ConsulResponse> nodes(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
         return all(
                 request,
-                (found, known) -> list(found, known, () -> nodes(request, found).values().stream()
-                        .filter(node -> node.matchesNodeMeta(request.params()))
-                        .sorted(near(request, CatalogNode::name))
-                        .map(node -> node.json(request.datacenter()))
-                        .filter(filter)));
+                (found, known) -> list(found, known, () -> FluentIterable.from(
+                                nodes(request, found, node -> node.matchesNodeMeta(request.params())))
+                        .transform(node -> node.json(request.datacenter()))
+                        .filter(filter::test)));
     }
 
-    private static Stream<InstanceState> on(String node, ServiceReads.Result found) {
-        return found.instances().stream()
-                .filter(state -> Instances.host(state.getInstance()).equalsIgnoreCase(node))
-                .sorted(ConsulInstanceJson.ORDER);
+    private static List<InstanceState> on(ConsulRequest request, ServiceReads.Result found, String node) {
+        return sorted(request, LazyLists.filter(found.instances(), state -> Instances.host(state.getInstance())
+                .equalsIgnoreCase(node)));
     }
 
-    private static @Nullable CatalogNode byNameOrId(Map<String, CatalogNode> nodes, String name) {
-        CatalogNode named = nodes.get(name);
+    private static @Nullable CatalogNode byNameOrId(ConsulRequest request, ServiceReads.Result found, String name) {
+        CatalogNode named = named(request, found, name).orElse(null);
         if (named != null || name.length() < ID_PREFIX_MIN) {
             return named;
         }
-        List<CatalogNode> matching = nodes.values().stream()
-                .filter(node -> node.id().regionMatches(true, 0, name, 0, name.length()))
-                .toList();
+        List<CatalogNode> matching =
+                nodes(request, found, node -> node.id().regionMatches(true, 0, name, 0, name.length()));
         return matching.size() == 1 ? matching.get(0) : null;
     }
 
@@ -195,42 +193,41 @@ public final class CatalogRoutes {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
         return all(request, (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
-                    CatalogNode node = byNameOrId(nodes(request, found), name);
+                    CatalogNode node = byNameOrId(request, found, name);
                     if (node == null) {
                         return list ? ConsulJson.object().putNull("Node").putNull("Services") : NullNode.getInstance();
                     }
-                    List<ObjectNode> services = on(node.name(), found)
-                            .map(state -> new ConsulInstanceJson(state, request.datacenter()).service())
-                            .filter(filter)
-                            .toList();
+                    List<ObjectNode> services = LazyLists.filter(
+                            Lists.transform(
+                                    on(request, found, node.name()),
+                                    state -> new ConsulInstanceJson(state, request.datacenter()).service()),
+                            filter);
                     ObjectNode json = ConsulJson.object().set("Node", node.json(request.datacenter()));
                     if (!list) {
-                        ObjectNode byId = json.putObject("Services");
-                        services.forEach(service -> byId.set(service.path("ID").asText(), service));
+                        json.set(
+                                "Services",
+                                ConsulJson.lazyObject(Lists.transform(services, List::of), service -> true, "ID"));
                     } else if (services.isEmpty() && !request.params().has("filter")) {
                         json.putNull("Services");
                     } else {
-                        json.putArray("Services").addAll(services);
+                        json.set("Services", JsonChunks.array(services));
                     }
                     return json;
                 })
                 .withIndex(found.index(known)));
     }
 
-    private static Stream<ObjectNode> checks(
+    private static List<ObjectNode> checks(
             ConsulRequest request,
-            ServiceReads.Result found,
-            Stream<CatalogNode> nodes,
-            Stream<InstanceState> instances,
+            List<CatalogNode> nodes,
+            List<InstanceState> instances,
             Predicate<? super ObjectNode> wanted) {
-        return listable(
-                        found,
-                        Stream.concat(
-                                        nodes.flatMap(node -> node.checks().stream()),
-                                        instances.flatMap(state -> ConsulCheckJson.of(state).stream()))
-                                .filter(wanted))
-                .sorted(near(request, (JsonNode check) -> check.path("Node").asText())
-                        .thenComparing(ConsulCheckJson.ORDER));
+        List<List<ObjectNode>> groups = new ConcatenatedList<>(
+                List.of(Lists.transform(nodes, CatalogNode::checks), Lists.transform(instances, ConsulCheckJson::of)));
+        return LazyLists.sorted(
+                groups,
+                wanted,
+                check -> CatalogOrder.of(request, check.path("Node").asText(), ConsulCheckJson.id(check)));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
@@ -242,7 +239,7 @@ public final class CatalogRoutes {
                         .thenApply(found -> list(
                                 found,
                                 known,
-                                () -> checks(request, found, Stream.of(), onWantedNodes(request, found), filter))));
+                                () -> checks(request, List.of(), onWantedNodes(request, found), filter))));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
@@ -255,9 +252,8 @@ public final class CatalogRoutes {
                         known,
                         () -> checks(
                                 request,
-                                found,
-                                Stream.ofNullable(nodes(request, found).get(name)),
-                                on(name, found),
+                                named(request, found, name).stream().toList(),
+                                on(request, found, name),
                                 filter)));
     }
 
@@ -275,9 +271,7 @@ public final class CatalogRoutes {
                         known,
                         () -> checks(
                                 request,
-                                found,
-                                nodes(request, found).values().stream()
-                                        .filter(node -> node.matchesNodeMeta(request.params())),
+                                nodes(request, found, node -> node.matchesNodeMeta(request.params())),
                                 onWantedNodes(request, found),
                                 check -> (status.equals("any")
                                                 || check.path("Status").asText().equals(status))

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * than the rest of the request.
  */
 final class InstanceListCache {
-    private static final int MAX_LIST_BYTES = 1 << 20;
     private static final long MAX_TOTAL_BYTES = 4 << 20;
 
     /** The memory overhead of a cache entry. */
@@ -75,8 +74,8 @@ final class InstanceListCache {
     CompletableFuture<ConsulResponse> serializeAndCache(
             ConsulRequest request, CacheKey cacheKey, ServiceReads.Result found, ConsulResponse response) {
         return response.serialized(request.context(), false).thenApply(written -> {
-            if (!found.instances().isEmpty() && written.bytes().length() <= MAX_LIST_BYTES) {
-                put(cacheKey, new CachedList(found.index(), written.bytes()));
+            if (!found.instances().isEmpty() && written.body().rest() == null) {
+                put(cacheKey, new CachedList(found.index(), written.body().head()));
             }
             return written;
         });

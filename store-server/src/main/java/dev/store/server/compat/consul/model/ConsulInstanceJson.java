@@ -9,7 +9,6 @@ import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,11 +20,6 @@ public final class ConsulInstanceJson {
 
     /** Before feature level 5, a port that only a check uses is a port of the instance, with this prefix in its name. */
     public static final String CHECK_PORT = "check-";
-
-    /** Consul's order: by node, then by id, without regard to letter case. */
-    public static final Comparator<InstanceState> ORDER = Comparator.comparing(
-                    (InstanceState state) -> Instances.host(state.getInstance()), String.CASE_INSENSITIVE_ORDER)
-            .thenComparing(state -> state.getInstance().getId(), String.CASE_INSENSITIVE_ORDER);
 
     private final InstanceState state;
     private final String datacenter;

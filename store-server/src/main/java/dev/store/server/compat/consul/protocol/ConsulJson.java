@@ -9,17 +9,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.collections.LazyLists;
+import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.JsonErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
+import java.util.function.Predicate;
 
 /**
  * Reads and writes JSON with the conventions of Go: field names are case-insensitive, and {@code null} means that a
@@ -57,9 +61,15 @@ public final class ConsulJson {
      * times the memory of its text.
      */
     public static <T> JsonNode lazyArray(Iterable<T> elements, Function<T, JsonNode> form) {
-        Iterable<JsonNode> lazy = () ->
-                StreamSupport.stream(elements.spliterator(), false).map(form).iterator();
-        return new POJONode(lazy);
+        return JsonChunks.array(Iterables.transform(elements, form::apply));
+    }
+
+    /** A write-only object with the wanted elements of all groups, each under the value of one of its fields. The last group wins. */
+    public static JsonNode lazyObject(List<List<ObjectNode>> groups, Predicate<JsonNode> wanted, String field) {
+        List<ObjectNode> elements = LazyLists.distinct(
+                Lists.reverse(groups), wanted, element -> element.path(field).asText());
+        return JsonChunks.object(Lists.transform(
+                elements, element -> Map.entry(element.path(field).asText(), element)));
     }
 
     /** An object with string values. */

@@ -28,6 +28,7 @@ import dev.store.server.compat.consul.model.SessionId;
 import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.core.auth.VisibleLeases;
 import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.FeatureLevelCheck;
@@ -260,7 +261,7 @@ public final class ConsulBackend {
      * The matching instances of the named services in this member's view, which has reached at least the given
      * revision.
      *
-     * @param wanted null for all instances, which are then not decoded until they are read
+     * @param wanted null for all instances
      */
     ServiceReads.Result find(
             String namespace, long revision, Collection<String> names, @Nullable Predicate<InstanceState> wanted) {
@@ -269,10 +270,11 @@ public final class ConsulBackend {
         for (String name : names) {
             ResolvedService service = services.service(namespace, name);
             if (service != null) {
-                instances.add(
-                        wanted == null
-                                ? service.instances()
-                                : service.instances().stream().filter(wanted).toList());
+                List<InstanceState> some =
+                        wanted == null ? service.instances() : LazyLists.filter(service.instances(), wanted);
+                if (!some.isEmpty()) {
+                    instances.add(some);
+                }
                 index = Math.max(index, service.revision());
             }
         }

@@ -14,8 +14,10 @@ import dev.store.server.compat.consul.model.ConsulInstanceJson;
 import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.http.ListBody;
 import dev.store.server.core.http.PermissionChecks;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
@@ -25,21 +27,18 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads services for the Consul routes, and watches them for blocking queries. */
 public final class ServiceReads {
 
-    /**
-     * A version that practically no instance has, so that a resolve returns no instances. Any that it does return are
-     * ignored.
-     */
-    private static final String NO_VERSION = " none ";
-
     private static final int CHECK_OVERHEAD_BYTES = 250;
-    private static final int MAX_SELECTED = 30_000;
+
+    /** The memory that a list holds while it is sent. */
+    private static final int HELD_PER_INSTANCE_BYTES = 24;
+
+    private static final int HELD_PER_SERVICE_BYTES = 150;
 
     private ServiceReads() {}
 
@@ -64,13 +63,16 @@ public final class ServiceReads {
         }
     }
 
-    /** The estimated size of the instances as JSON, in bytes. */
+    /** The estimated size of the instances as JSON, in bytes. Counting stops once the response is large. */
     public static long estimatedBytes(List<InstanceState> instances) {
-        return instances.stream()
-                .mapToLong(state -> state.getSerializedSize()
-                        + ConsulInstanceJson.OVERHEAD_BYTES
-                        + (long) state.getChecksCount() * checkBytes(state.getInstance()))
-                .sum();
+        long bytes = 0;
+        for (int i = 0; i < instances.size() && bytes < LargeHttpResponses.BYTES; i++) {
+            InstanceState state = instances.get(i);
+            bytes += state.getSerializedSize()
+                    + ConsulInstanceJson.OVERHEAD_BYTES
+                    + (long) state.getChecksCount() * checkBytes(state.getInstance());
+        }
+        return bytes;
     }
 
     /** The estimated JSON size of one check, in bytes. Each check repeats the tags of its service. */
@@ -132,21 +134,13 @@ public final class ServiceReads {
             PermissionChecks.declarePublic(request.context());
             return CompletableFuture.completedFuture(new Result(List.of(), List.of(), 0, 0));
         }
-        ResolveRequest storeRequest = ResolveRequest.newBuilder()
-                .setNamespace(request.namespace())
-                .setRead(read)
-                .setService(service)
-                .setEvery(true)
-                .build();
-        return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
-                .thenApply(response -> {
-                    LargeHttpResponses.need(request.context(), estimatedBytes(response.getInstancesList()));
-                    return new Result(
-                            response.getInstancesList(),
-                            List.of(),
-                            index(request, response),
-                            response.getHeader().getRevision());
-                });
+        return lastChange(request, read, service).thenApply(last -> {
+            Result found = request.backend()
+                    .find(ConsulBackend.namespace(request), last.revision, List.of(service), null)
+                    .notBefore(last.index);
+            LargeHttpResponses.need(request.context(), found.estimatedBytes());
+            return found;
+        });
     }
 
     /** The index of a service does not fall when the service expires. */
@@ -162,11 +156,8 @@ public final class ServiceReads {
 
     /** Reads only the revision of a service's last change, without its instances. */
     public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read, String service) {
-        ResolveRequest storeRequest = ResolveRequest.newBuilder()
-                .setNamespace(request.namespace())
+        ResolveRequest storeRequest = ServiceDirectory.probe(request.namespace(), service)
                 .setRead(read)
-                .setService(service)
-                .setVersion(NO_VERSION)
                 .build();
         return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
                 .thenApply(response -> new Result(
@@ -207,27 +198,26 @@ public final class ServiceReads {
                                                     namespace,
                                                     revision,
                                                     backend.services().populated(namespace),
-                                                    wanted == null ? null : wanted.and(withinLimit(request, namespace)))
+                                                    wanted)
                                             .notBefore(index);
                                     Result found = wanted == null ? withMembers(request, services) : services;
                                     LargeHttpResponses.need(request.context(), found.estimatedBytes());
+                                    retain(
+                                            request,
+                                            found,
+                                            backend.services()
+                                                    .populated(namespace)
+                                                    .size());
                                     return found;
                                 },
                                 request.context().blockingTaskExecutor())));
     }
 
-    /** Counts the selected instances, which stay decoded, and fails before they take too much memory. */
-    private static Predicate<InstanceState> withinLimit(ConsulRequest request, String namespace) {
-        ConsulBackend backend = request.backend();
-        Result all = backend.find(namespace, 0, backend.services().names(namespace), null);
-        int max = LargeHttpResponses.limitAmong(all.instances.size(), MAX_SELECTED);
-        AtomicInteger selected = new AtomicInteger();
-        return state -> {
-            long count = selected.incrementAndGet();
-            LargeHttpResponses.requireListable("instances", count, max);
-            LargeHttpResponses.need(request.context(), count * ConsulInstanceJson.OVERHEAD_BYTES);
-            return true;
-        };
+    private static void retain(ConsulRequest request, Result found, int services) {
+        long instances = found.instances.size();
+        ListBody.retain(
+                request.context(),
+                HELD_PER_INSTANCE_BYTES * instances + HELD_PER_SERVICE_BYTES * Math.min(services, instances));
     }
 
     /**
