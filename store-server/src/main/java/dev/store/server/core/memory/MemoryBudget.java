@@ -52,6 +52,7 @@ public final class MemoryBudget {
         all.add(calls.memory());
         all.add(new MemoryUse(TOGETHER, held + calls.memory().heldBytes(), maxBytes));
         shares = List.copyOf(all);
+        ResponseMemory.ofProcess().setClientDataBytes(held + calls.memory().heldBytes());
         for (MemoryUse share : all) {
             if (!share.isNearlyFull()) {
                 warned.remove(share.of());

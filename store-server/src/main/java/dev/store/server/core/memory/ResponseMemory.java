@@ -1,5 +1,6 @@
 package dev.store.server.core.memory;
 
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.netty.util.internal.PlatformDependent;
@@ -25,6 +26,9 @@ public final class ResponseMemory {
     /** A client that takes longer to read a response, while other calls wait for the memory, is disconnected. */
     static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
+    /** An idle member, and its buffers of a fixed size. */
+    private static final long MEMBER_BYTES = 48 << 20;
+
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
     /** All nodes in a process share one budget. */
     private static final ResponseMemory OF_PROCESS = new ResponseMemory(
@@ -38,6 +42,11 @@ public final class ResponseMemory {
     private volatile long heldBytes;
     private volatile long parkedBytes;
     private boolean serving;
+
+    /** The size of the large ranges that are being read. */
+    private long readingBytes;
+
+    private volatile long clientDataBytes;
 
     /** A reservation for a response that is being written, with an action that closes its connection. */
     public static final class Reservation {
@@ -70,6 +79,32 @@ public final class ResponseMemory {
     /** The size of the responses that have been written but not yet read by clients. */
     public long heldBytes() {
         return heldBytes;
+    }
+
+    void setClientDataBytes(long bytes) {
+        clientDataBytes = bytes;
+    }
+
+    /**
+     * The heap for ranges, which have to be in memory as a whole: three quarters of what the member itself, its caches (a sixth of the
+     * heap) and client data leave. Decoded instances fill the unused budget for that data, so it counts twice up to this budget.
+     */
+    public long rangeBytes() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long left = heap - MEMBER_BYTES - heap / 6 - Math.min(heap / 5 * 2, 2 * clientDataBytes);
+        return Math.max(2L * Limits.PAGE_BYTES, left / 4 * 3);
+    }
+
+    /**
+     * Changes the memory of a range that is being read. If it does not fit beside the other ranges and the unread responses, this
+     * releases it and returns false, so that of two ranges that compete, one finishes.
+     */
+    public synchronized boolean resizeRange(long fromBytes, long toBytes) {
+        readingBytes -= fromBytes;
+        long others = readingBytes + parkedBytes + heldBytes;
+        boolean fits = others == 0 || others + toBytes <= rangeBytes();
+        readingBytes += fits ? toBytes : 0;
+        return fits;
     }
 
     /** Whether another response may be written now. */

@@ -14,6 +14,7 @@ import dev.store.server.compat.consul.model.KvEntry;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.memory.ResponseMemory;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,10 +94,11 @@ final class KvEntries {
                                 read,
                                 range.toBuilder().setMaxBytes(PAGE_BYTES).build());
             }
-            if (estimatedBytes() > MAX_BYTES) {
+            long maxBytes = Math.min(MAX_BYTES, ResponseMemory.ofProcess().rangeBytes() / 3 * 2);
+            if (estimatedBytes() > maxBytes) {
                 throw new ConsulException(
                         413,
-                        "result: more than " + MAX_BYTES + " bytes (expected: a smaller result; use a longer prefix)");
+                        "result: more than " + maxBytes + " bytes (expected: a smaller result; use a longer prefix)");
             }
             return page(
                     request,

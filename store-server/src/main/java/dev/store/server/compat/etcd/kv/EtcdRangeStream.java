@@ -94,9 +94,10 @@ final class EtcdRangeStream extends ResponseStream<RangeStreamResponse> {
         }
         if (RangeOrder.sorts(request)) {
             // A sort target without an order is allowed. Only a single chunk can be sorted as a whole.
-            RangeBudget budget = new RangeBudget(SORTED_BYTES, SORTED_BYTES, new Semaphore(0));
-            RangeResponse sorted = RangeReads.inTransaction(view, request, budget);
-            return last(sorted.toBuilder(), sorted.getCount());
+            try (RangeBudget budget = new RangeBudget(SORTED_BYTES, SORTED_BYTES, new Semaphore(0))) {
+                RangeResponse sorted = RangeReads.inTransaction(view, request, budget);
+                return last(sorted.toBuilder(), sorted.getCount());
+            }
         }
         long bytes = 0;
         try (KeyspaceView.KeyCursor cursor = view.scan(rest, revision)) {
