@@ -1,5 +1,6 @@
 package dev.store.server.compat.dns;
 
+import com.google.common.primitives.Ints;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -52,12 +54,12 @@ final class HostRecords {
         if (query.type() == Type.SRV) {
             weightDivisor = weightDivisor(instances);
         }
-        List<InstanceState> rest = new ArrayList<>(instances);
+        List<Integer> rest = Ints.asList(IntStream.range(0, instances.size()).toArray());
         boolean room = true;
         for (int i = 0; i < rest.size() && room; i++) {
             // Shuffles only as many instances as fit.
             Collections.swap(rest, i, ThreadLocalRandom.current().nextInt(i, rest.size()));
-            room = add(rest.get(i));
+            room = add(instances.get(rest.get(i)));
         }
         return query.type() == Type.SRV ? addTargetAddresses() : addAlias();
     }

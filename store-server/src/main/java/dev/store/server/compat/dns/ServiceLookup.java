@@ -5,6 +5,8 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameRange;
+import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.records.ResolvedService;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,17 +114,19 @@ final class ServiceLookup {
 
     /** The instances of the first split that has a readable service, in all letter cases of that service's name. */
     private List<InstanceState> instances(List<Match> matches, Predicate<String> readable) {
-        List<InstanceState> instances = new ArrayList<>();
+        List<List<InstanceState>> instances = new ArrayList<>();
         Split chosen = null;
         for (Match match : matches) {
             if ((chosen == null || chosen.equals(match.split)) && readable.test(match.service.name())) {
                 chosen = match.split;
-                serving(match.service)
-                        .filter(state -> hasTag(state.getInstance(), match.split.tag) && hasPort(state.getInstance()))
-                        .forEach(instances::add);
+                instances.add(LazyLists.filter(
+                        match.service.servingDefaultVersion(),
+                        state -> !hasFailed(state)
+                                && hasTag(state.getInstance(), match.split.tag)
+                                && hasPort(state.getInstance())));
             }
         }
-        return instances;
+        return instances.size() == 1 ? instances.get(0) : new ConcatenatedList<>(instances);
     }
 
     private static boolean hasTag(Instance instance, String tag) {

@@ -145,10 +145,15 @@ final class Applications {
         Map<String, List<ObjectNode>> applications = new TreeMap<>();
         Map<String, Integer> statuses = new TreeMap<>();
         for (String name : names()) {
-            List<EurekaInstance> instances = select(of(name), wanted);
+            List<EurekaInstance> instances = select(of(name), instance -> {
+                boolean listed = wanted.test(instance);
+                if (listed) {
+                    statuses.merge(instance.status().name(), 1, Integer::sum);
+                }
+                return listed;
+            });
             if (!instances.isEmpty()) {
                 selected.accept(instances.size());
-                instances.forEach(instance -> statuses.merge(instance.status().name(), 1, Integer::sum));
                 applications.put(name, Lists.transform(instances, EurekaInstance::json));
             }
         }

@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
@@ -104,6 +105,8 @@ final class EurekaService implements NonStreamingService {
     }
 
     private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
+        // The hash in front of a list takes a pass over all its instances.
+        context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
         return switch (route.operation()) {
             case GET_ALL -> list(context, json, () -> allApplications.body(json, accountant(context)));
             case GET_DELTA -> list(context, json, () -> delta.body(json, accountant(context)));

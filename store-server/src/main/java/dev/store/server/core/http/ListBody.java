@@ -33,7 +33,7 @@ public record ListBody(HttpData head, @Nullable Iterator<HttpData> rest) {
     private static final int WORKING_BYTES = 1 << 20;
 
     /** A list keeps replaced instances in memory until it has been read. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final AttributeKey<Long> RETAINED = AttributeKey.valueOf(ListBody.class, "retained");
 

@@ -3,6 +3,7 @@ package dev.store.server.core.records;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.server.core.collections.LazyLists;
 import java.util.List;
 
 /**
@@ -36,9 +37,8 @@ public record ResolvedService(
         String version = policy.getDefaultVersion();
         return version.isEmpty()
                 ? serving
-                : serving.stream()
-                        .filter(one -> one.getInstance().getVersion().equals(version))
-                        .toList();
+                : LazyLists.filter(
+                        serving, one -> one.getInstance().getVersion().equals(version));
     }
 
     /** The number of serving instances that are not critical. */

@@ -13,6 +13,7 @@ import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.traffic.CallerRules;
@@ -93,10 +94,10 @@ final class Destinations {
             notes.add("service " + name + " has no instances" + (weight > 0 ? FAIL : ""));
             return destination.build();
         }
-        List<InstanceState> serving = serving(service, target.getSubset()).stream()
-                .filter(one -> target.getPort().isEmpty()
-                        || ports(one.getInstance(), target).findAny().isPresent())
-                .toList();
+        List<InstanceState> serving = LazyLists.filter(
+                serving(service, target.getSubset()),
+                one -> target.getPort().isEmpty()
+                        || ports(one.getInstance(), target).findAny().isPresent());
         if (serving.isEmpty()) {
             notes.add("no instance of " + name(name, subset)
                     + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls"
@@ -176,13 +177,13 @@ final class Destinations {
                 FlatRoute.subsetName(subset));
         return wanted.isEmpty()
                 ? service.servingDefaultVersion()
-                : service.serving().stream()
-                        .filter(one -> TrafficShares.isIn(
+                : LazyLists.filter(
+                        service.serving(),
+                        one -> TrafficShares.isIn(
                                 wanted.get(),
                                 one.getInstance().getVersion(),
                                 one.getInstance().getTagsList(),
-                                one.getInstance().getMetadataMap()))
-                        .toList();
+                                one.getInstance().getMetadataMap()));
     }
 
     private List<InstanceState> near(ResolvedService service, List<InstanceState> serving) {

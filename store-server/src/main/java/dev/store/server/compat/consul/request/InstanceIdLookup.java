@@ -9,6 +9,8 @@ import dev.store.server.compat.consul.model.ConsulCheckJson;
 import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.core.collections.ConcatenatedList;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ServiceDirectory;
@@ -49,9 +51,9 @@ public record InstanceIdLookup(
 
     /** The instances on a node that the caller may know of. */
     public List<ResolvedInstance> on(String node) {
-        return services.onHost(namespace(), node).stream()
-                .filter(resolved -> permissions.mayKnowOf(resolved.registered().getService()))
-                .toList();
+        return LazyLists.filter(
+                services.onHost(namespace(), node),
+                resolved -> permissions.mayKnowOf(resolved.registered().getService()));
     }
 
     /** The record of a node; null if it has none. */
@@ -119,12 +121,14 @@ public record InstanceIdLookup(
     }
 
     private List<ResolvedInstance> anyWith(String check) {
-        Stream<ResolvedInstance> implied = IMPLIED_CHECKS.stream()
+        Stream<List<ResolvedInstance>> implied = IMPLIED_CHECKS.stream()
                 .filter(check::startsWith)
-                .flatMap(prefix -> services.withId(namespace(), check.substring(prefix.length())).stream())
-                .filter(resolved -> !defines(resolved, check) && has(resolved, check));
-        return Stream.concat(services.withCheck(namespace(), StoredFields.checkName(check)).stream(), implied)
-                .toList();
+                .map(prefix -> LazyLists.filter(
+                        services.withId(namespace(), check.substring(prefix.length())),
+                        resolved -> !defines(resolved, check) && has(resolved, check)));
+        return new ConcatenatedList<>(
+                Stream.concat(Stream.of(services.withCheck(namespace(), StoredFields.checkName(check))), implied)
+                        .toList());
     }
 
     /** Whether Consul's API shows a check with this id, which may stand for heartbeats or maintenance. */
@@ -145,10 +149,10 @@ public record InstanceIdLookup(
     }
 
     private Optional<ResolvedInstance> among(List<ResolvedInstance> candidates, Predicate<String> visible) {
-        List<ResolvedInstance> matching = candidates.stream()
-                .filter(resolved -> !StoredFields.source(resolved.registered()).equals(StoredFields.CATALOG))
-                .filter(resolved -> visible.test(resolved.registered().getService()))
-                .toList();
+        List<ResolvedInstance> matching = LazyLists.filter(
+                candidates,
+                resolved -> !StoredFields.source(resolved.registered()).equals(StoredFields.CATALOG)
+                        && visible.test(resolved.registered().getService()));
         Optional<ResolvedInstance> own = matching.stream()
                 .filter(resolved -> isOwn(resolved.state(), host))
                 .max(Comparator.comparingLong(resolved -> resolved.state().getModRevision()));

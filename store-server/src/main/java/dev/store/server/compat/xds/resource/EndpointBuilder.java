@@ -15,6 +15,7 @@ import dev.store.server.compat.xds.v3.LbEndpoint;
 import dev.store.server.compat.xds.v3.Locality;
 import dev.store.server.compat.xds.v3.LocalityLbEndpoints;
 import dev.store.server.compat.xds.v3.SocketAddress;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.traffic.PortProtocols;
 import java.util.ArrayList;
@@ -141,13 +142,13 @@ final class EndpointBuilder {
                 TrafficShares.subset(definer.policy(), name.subset()).orElse(null);
         return subset == null
                 ? List.of()
-                : service.serving().stream()
-                        .filter(state -> TrafficShares.isIn(
+                : LazyLists.filter(
+                        service.serving(),
+                        state -> TrafficShares.isIn(
                                 subset,
                                 state.getInstance().getVersion(),
                                 state.getInstance().getTagsList(),
-                                state.getInstance().getMetadataMap()))
-                        .toList();
+                                state.getInstance().getMetadataMap()));
     }
 
     private static LbEndpoint.Builder endpoint(String address, Port port, int weight) {
