@@ -68,6 +68,7 @@ final class QuotaExemptions {
     static boolean passesWhenFull(Scope scope, Put put, @Nullable KeyRecord present, KeyspaceView view) {
         return switch (kind(put)) {
             case CHECK, OVERRIDE -> true;
+            case SERVICE -> put.getValue().isEmpty();
             // Only a step of a canary release rewrites a version.
             case CONFIG_VERSION -> present != null;
             // Closing a request frees its content.

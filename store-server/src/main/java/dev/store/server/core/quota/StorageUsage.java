@@ -22,7 +22,7 @@ record StorageUsage(long keys, long bytes) {
     static StorageUsage of(ByteString scopedKey, @Nullable KeyRecord present) {
         ByteString key = ScopedKey.key(scopedKey);
         byte kind = ScopedKey.area(scopedKey) == ScopedKey.RECORD_AREA ? key.byteAt(0) : 0;
-        if (present == null || kind == RecordKind.VERSION_FLOORS.letter()) {
+        if (present == null || kind == RecordKind.VERSION_FLOORS.letter() || outlivesInstances(kind, present)) {
             return NONE;
         }
         if (kind == RecordKind.CONFIG_DELETED.letter()) {
@@ -30,6 +30,12 @@ record StorageUsage(long keys, long bytes) {
             return new StorageUsage(-deleted.getVersions(), -deleted.getBytes());
         }
         return new StorageUsage(1, key.size() + (long) present.value().size());
+    }
+
+    /** The name of a service and an operator's settings stay for a while without an instance, and must not keep new ones out. */
+    private static boolean outlivesInstances(byte kind, KeyRecord record) {
+        return kind == RecordKind.OVERRIDE.letter()
+                || (kind == RecordKind.SERVICE.letter() && record.value().isEmpty());
     }
 
     /** The usage of a namespace, computed by a full scan. */

@@ -8,8 +8,15 @@ import static dev.store.server.service.discovery.DiscoveryCalls.ref;
 import static dev.store.server.service.discovery.DiscoveryCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
+import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
@@ -49,6 +56,43 @@ class EmptyServicesTest extends OneNode {
                 .headers()
                 .firstValueAsLong("x-consul-index")
                 .orElseThrow();
+    }
+
+    @Test
+    void namesThatComeAndGoUseNoQuota() {
+        var unused = QuotasGrpc.newBlockingStub(node().channel())
+                .setQuota(SetQuotaRequest.newBuilder()
+                        .setNamespace("ci")
+                        .setQuota(Quota.newBuilder().setKeys(1))
+                        .build());
+        for (int i = 0; i < 20; i++) {
+            InstanceRef job = ref("job" + i, "h", "1");
+            registerInCi(job.getService());
+            var unusedDrain = node().discovery()
+                    .updateInstance(UpdateInstanceRequest.newBuilder()
+                            .setNamespace("ci")
+                            .setRef(job)
+                            .setDraining(true)
+                            .build());
+            assertThat(node().discovery()
+                            .deregister(DeregisterRequest.newBuilder()
+                                    .setNamespace("ci")
+                                    .setRef(job)
+                                    .build())
+                            .getFound())
+                    .isTrue();
+        }
+        registerInCi("first");
+
+        assertThat(DiscoveryCalls.failure(() -> registerInCi("second")).code()).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
+    }
+
+    private void registerInCi(String service) {
+        var unused = node().discovery()
+                .register(RegisterRequest.newBuilder()
+                        .setNamespace("ci")
+                        .setInstance(persistent(service, "h", "1"))
+                        .build());
     }
 
     @Test
