@@ -1,5 +1,6 @@
 package dev.store.server.service.traffic;
 
+import com.google.common.collect.Lists;
 import dev.store.api.traffic.NearestZone;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficShares;
@@ -189,13 +190,15 @@ final class Destinations {
     private List<InstanceState> near(ResolvedService service, List<InstanceState> serving) {
         return service.policy().getNoZonePreference()
                 ? serving
-                : NearestZone.of(
-                        serving,
-                        one -> one.getInstance().getZone(),
-                        one -> one.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL,
-                        zone,
-                        policy.getFailoverZonesList(),
-                        service.policy().getZoneMinHealthy());
+                : Lists.transform(
+                        NearestZone.of(
+                                IntStream.range(0, serving.size()).boxed().toList(),
+                                i -> serving.get(i).getInstance().getZone(),
+                                i -> serving.get(i).getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL,
+                                zone,
+                                policy.getFailoverZonesList(),
+                                service.policy().getZoneMinHealthy()),
+                        serving::get);
     }
 
     /** The ports of an instance that a target can use. */

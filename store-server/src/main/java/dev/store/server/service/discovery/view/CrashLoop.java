@@ -31,6 +31,13 @@ public final class CrashLoop {
                 young.add(live);
             }
         }
+        collect(young, newestMs);
+    }
+
+    private void collect(List<LiveInstance> young, long newestMs) {
+        if (young.stream().noneMatch(live -> isCertain(live, newestMs))) {
+            return;
+        }
         young.sort(Comparator.comparingLong(LiveInstance::registeredAtMs));
         int lastCertain = -1;
         for (int i = 0; i < young.size(); i++) {
@@ -48,7 +55,7 @@ public final class CrashLoop {
     /** Whether the instance died within its first TTL, and another one has registered since. */
     private static boolean isCertain(LiveInstance live, long newestMs) {
         Failure failure = Objects.requireNonNull(live.failure());
-        return live.crashRecorded() || (failure.lifeMs() < failure.delayMs() && newestMs > failure.endMs());
+        return failure.crashRecorded() || (failure.lifeMs() < failure.delayMs() && newestMs > failure.endMs());
     }
 
     /**

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param delayMs how long its failure can have gone unnoticed: a TTL, or the time for the probes of an active check
  * @param modifiedAtMs when its definition was written
  * @param uncovered whether its service is protected because of other instances
+ * @param crashRecorded whether the leader has found that it belongs to a {@link CrashLoop}
  */
-record Failure(long startMs, long noticedMs, long delayMs, long modifiedAtMs, boolean uncovered) {
+record Failure(
+        long startMs, long noticedMs, long delayMs, long modifiedAtMs, boolean uncovered, boolean crashRecorded) {
     private static final long TOGETHER_MS = 3_000;
 
     /** @param results the last result of each check, by name */
@@ -31,7 +33,13 @@ record Failure(long startMs, long noticedMs, long delayMs, long modifiedAtMs, bo
                         delayMs, delayOf(critical.getInstance(), state.getName(), results.get(state.getName())));
             }
         }
-        return new Failure(critical.getRegisteredAtMs(), critical.getSinceMs(), delayMs, modifiedAtMs, uncovered);
+        return new Failure(
+                critical.getRegisteredAtMs(),
+                critical.getSinceMs(),
+                delayMs,
+                modifiedAtMs,
+                uncovered,
+                results.values().stream().anyMatch(result -> result.value().getCrashed()));
     }
 
     private static long delayOf(Instance instance, String name, @Nullable CheckResult result) {

@@ -238,12 +238,6 @@ public final class LiveInstance {
         return failure != null && failure.uncovered();
     }
 
-    /** Whether the leader has found that it belongs to a {@link CrashLoop}. */
-    boolean crashRecorded() {
-        return details.results().values().stream()
-                .anyMatch(result -> result.value().getCrashed());
-    }
-
     /** When the view saw the heartbeat or a check expire; 0 if that happened before the view was loaded. */
     public long expiredAtMs(String check) {
         CheckResult result = details.results().get(check);
