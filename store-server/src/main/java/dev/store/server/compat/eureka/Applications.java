@@ -2,7 +2,6 @@ package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.store.api.v1.InstanceRef;
@@ -61,7 +60,7 @@ final class Applications {
         return services.spellings(NAMESPACE, application).stream()
                 .map(name -> services.service(NAMESPACE, name))
                 .filter(Objects::nonNull)
-                .toList();
+                .collect(Collectors.toUnmodifiableList());
     }
 
     /** The instances of an application's services, by id. Each is decoded when it is read. */
@@ -142,10 +141,11 @@ final class Applications {
      * @param selected is told the number of instances of each application that the document gets
      */
     ObjectNode list(Predicate<EurekaInstance> wanted, long version, IntConsumer selected) {
-        Map<String, List<ObjectNode>> applications = new TreeMap<>();
+        List<List<ResolvedService>> applications = new ArrayList<>();
         Map<String, Integer> statuses = new TreeMap<>();
         for (String name : names()) {
-            List<EurekaInstance> instances = select(of(name), instance -> {
+            List<ResolvedService> parts = of(name);
+            List<EurekaInstance> instances = select(parts, instance -> {
                 boolean listed = wanted.test(instance);
                 if (listed) {
                     statuses.merge(instance.status().name(), 1, Integer::sum);
@@ -154,22 +154,31 @@ final class Applications {
             });
             if (!instances.isEmpty()) {
                 selected.accept(instances.size());
-                applications.put(name, Lists.transform(instances, EurekaInstance::json));
+                applications.add(parts);
             }
         }
-        return list(applications, hash(statuses), version);
+        // Selecting again while the list is written saves the memory of the selections.
+        return list(
+                Lists.transform(
+                        applications,
+                        parts -> application(
+                                EurekaInstance.application(parts.get(0).name()), documents(parts, wanted))),
+                hash(statuses),
+                version);
     }
 
-    /** The document of applications, from the documents of their instances. */
-    static ObjectNode list(Map<String, List<ObjectNode>> applications, String hash, long version) {
+    /** The documents of the wanted instances of an application's services. */
+    static List<ObjectNode> documents(List<ResolvedService> services, Predicate<EurekaInstance> wanted) {
+        return Lists.transform(select(services, wanted), EurekaInstance::json);
+    }
+
+    /** The document of a list, from the documents of its applications. */
+    static ObjectNode list(Iterable<ObjectNode> applications, String hash, long version) {
         ObjectNode json = JSON.objectNode();
         json.putObject("applications")
                 .put("versions__delta", Long.toString(version))
                 .put("apps__hashcode", hash)
-                .set(
-                        "application",
-                        JsonChunks.array(Iterables.transform(
-                                applications.entrySet(), entry -> application(entry.getKey(), entry.getValue()))));
+                .set("application", JsonChunks.array(applications));
         return json;
     }
 

@@ -52,7 +52,7 @@ final class EurekaService implements NonStreamingService {
     private static final int DOCUMENT_BYTES = 600;
 
     /** The memory that a list holds for each of its applications. */
-    private static final int APPLICATION_BYTES = 400;
+    private static final int APPLICATION_BYTES = 200;
 
     private final AdapterCalls store;
     private final Authorizer authorizer;

@@ -1,6 +1,7 @@
 package dev.store.server.compat.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -11,6 +12,7 @@ import dev.store.server.core.records.ServiceDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,8 +134,9 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     synchronized long deltaVersion() {
         tracking.set(true);
         if (allOutdated.getAndSet(false)) {
-            outdated.addAll(known.keySet());
-            outdated.addAll(applications.names());
+            Set<String> names = applications.names();
+            names.addAll(known.keySet());
+            names.forEach(this::compare);
         }
         for (String application : List.copyOf(outdated)) {
             outdated.remove(application);
@@ -147,27 +149,32 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     /** The changes as of the last call of {@link #deltaVersion}, with the hash of the whole registry at that time. */
     synchronized ObjectNode list(IntConsumer selected) {
         boolean all = overflowNanos != null;
-        Map<String, List<ObjectNode>> listed = new TreeMap<>();
-        for (String name : all
-                ? known.keySet()
-                : updates.byKey.keySet().stream().map(Key::application).collect(Collectors.toSet())) {
-            List<EurekaInstance> updated = Applications.select(
-                    known.getOrDefault(name, List.of()),
-                    instance -> all || updates.byKey.containsKey(new Key(name, instance.id())));
-            selected.accept(updated.size());
-            listed.put(name, Lists.transform(updated, EurekaInstance::json));
-        }
+        Set<Key> updated = new HashSet<>(updates.byKey.keySet());
         Map<String, List<Change>> deleted = new HashMap<>();
         deletions.byKey.forEach((key, change) -> deleted.computeIfAbsent(key.application, name -> new ArrayList<>())
                 .add(change));
-        deleted.forEach((name, changes) -> {
-            selected.accept(changes.size());
-            listed.merge(
-                    name,
-                    Lists.transform(changes, change -> change.instance().json(EurekaInstance.DELETED)),
-                    (one, other) -> new ConcatenatedList<>(List.of(one, other)));
+        Map<String, List<ResolvedService>> listed = new TreeMap<>();
+        if (all) {
+            known.forEach((name, services) -> {
+                selected.accept(services.stream()
+                        .mapToInt(service -> service.instances().size())
+                        .sum());
+                listed.put(name, services);
+            });
+        }
+        for (Key key : Iterables.concat(updated, deletions.byKey.keySet())) {
+            selected.accept(1);
+            listed.put(key.application, known.getOrDefault(key.application, List.of()));
+        }
+        Iterable<ObjectNode> documents = Iterables.transform(listed.entrySet(), entry -> {
+            String name = entry.getKey();
+            List<ObjectNode> present = Applications.documents(
+                    entry.getValue(), instance -> all || updated.contains(new Key(name, instance.id())));
+            List<ObjectNode> gone = Lists.transform(deleted.getOrDefault(name, List.of()), change -> change.instance()
+                    .json(EurekaInstance.DELETED));
+            return Applications.application(name, new ConcatenatedList<>(List.of(present, gone)));
         });
-        return Applications.list(listed, Applications.hash(statuses), deltaVersion);
+        return Applications.list(documents, Applications.hash(statuses), deltaVersion);
     }
 
     @Override

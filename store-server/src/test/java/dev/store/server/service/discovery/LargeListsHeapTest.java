@@ -79,6 +79,11 @@ class LargeListsHeapTest {
     public static void main(String[] args) throws Exception {
         try (TestCluster cluster = TestCluster.start(Path.of(args[0]), 1, Map.of())) {
             System.out.println("instances: " + fill(cluster.node(0), args[1]));
+            System.gc();
+            System.out.println("live MiB: "
+                    + ((Runtime.getRuntime().totalMemory()
+                                    - Runtime.getRuntime().freeMemory())
+                            >> 20));
             HttpClient http =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
             for (String path : args.length > 2 ? List.of(args).subList(2, args.length) : LISTS) {

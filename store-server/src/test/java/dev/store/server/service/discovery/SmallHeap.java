@@ -19,6 +19,8 @@ final class SmallHeap {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + mebibytes + "m",
                 "-XX:+UseSerialGC",
+                // The same share as in a node's default heap.
+                "-XX:MaxNewSize=" + mebibytes * 40 / 512 + "m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dtest.fork=" + Integer.getInteger("test.fork", 1),

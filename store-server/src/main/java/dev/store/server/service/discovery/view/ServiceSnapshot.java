@@ -2,6 +2,7 @@ package dev.store.server.service.discovery.view;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
@@ -100,14 +101,19 @@ public final class ServiceSnapshot {
     ResolvedService known() {
         ResolvedService made = known;
         if (made == null) {
+            List<InstanceState> all = Lists.transform(instances, LiveInstance::state);
+            boolean allServe = summary.getCritical() == 0 && summary.getDraining() == 0;
             made = new ResolvedService(
                     name(),
                     lastChange(),
                     policy(),
                     PanicThreshold.percent(policy()),
                     isProtected(),
-                    Lists.transform(instances, LiveInstance::state),
-                    Lists.transform(instances.stream().filter(this::isServing).toList(), LiveInstance::state));
+                    all,
+                    allServe
+                            ? all
+                            : Lists.transform(
+                                    instances.stream().filter(this::isServing).toList(), LiveInstance::state));
             if (cache.tryAcquire(knownBytes())) {
                 known = made;
             }
