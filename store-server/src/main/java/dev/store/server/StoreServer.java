@@ -187,7 +187,7 @@ public final class StoreServer implements AutoCloseable {
 
     private void startJobs(LoadMonitor load) {
         AutoCompaction compaction =
-                new AutoCompaction(replica, settings.history(), System::nanoTime, System::currentTimeMillis);
+                new AutoCompaction(replica, settings.history(), retentionClock()::nanoTime, retentionClock()::millis);
         LeaderLossDetector leaderLoss = new LeaderLossDetector(
                 () -> replica.info().leader() != null,
                 replica::isLeftBehind,
@@ -234,7 +234,7 @@ public final class StoreServer implements AutoCloseable {
         RecordFeed feed = new RecordFeed(
                 modules.stream().flatMap(module -> module.views().stream()).toList(),
                 failure -> handler.fatal("an in-memory view failed", failure));
-        ReplicaStarter starter = new RatisStarter(handler, threads.background(), feed);
+        ReplicaStarter starter = new RatisStarter(handler, threads.background(), feed, threads.retentionClock());
         String secret = MemberSecret.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
@@ -277,7 +277,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** The clock by which unused data expires. Tests advance it. */
-    public RetentionClock retentionClock() {
+    RetentionClock retentionClock() {
         return threads.retentionClock();
     }
 

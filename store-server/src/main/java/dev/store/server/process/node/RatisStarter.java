@@ -34,7 +34,8 @@ import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.settings.InitialMember;
 import dev.store.server.settings.ServerSettings;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -44,6 +45,7 @@ public final class RatisStarter implements ReplicaStarter {
     private final DamageHandler fatal;
     private final Executor background;
     private final RecordFeed records;
+    private final InstantSource clock;
 
     /**
      * Creates the starter.
@@ -51,11 +53,13 @@ public final class RatisStarter implements ReplicaStarter {
      * @param fatal called when the node must shut down
      * @param background deletes compacted history from storage
      * @param records the feed that is started with the replica, and receives every change
+     * @param clock stamps the writes
      */
-    public RatisStarter(DamageHandler fatal, Executor background, RecordFeed records) {
+    public RatisStarter(DamageHandler fatal, Executor background, RecordFeed records, InstantSource clock) {
         this.fatal = fatal;
         this.background = background;
         this.records = records;
+        this.clock = clock;
     }
 
     @Override
@@ -76,7 +80,7 @@ public final class RatisStarter implements ReplicaStarter {
                     return new WatchFeed(hub, new BothListeners(hub, records));
                 },
                 new LeaderLeaseKeeper(System::nanoTime),
-                Clock.systemUTC(),
+                clock.withZone(ZoneOffset.UTC),
                 fatal,
                 new ReplicaDependencies.Repair(
                         new RocksFormat(library),

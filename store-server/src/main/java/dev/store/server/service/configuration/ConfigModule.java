@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
@@ -98,7 +99,8 @@ public final class ConfigModule implements ServerModule {
                 new DraftFormats(
                         validator,
                         new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG)),
-                new VersionExpiry(view, serverContext.reads(), System::currentTimeMillis),
+                new VersionExpiry(
+                        view, serverContext.reads(), serverContext.threads().retentionClock()::millis),
                 serverContext.authorizer(),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
@@ -106,7 +108,8 @@ public final class ConfigModule implements ServerModule {
                 new Secrets(manager, serverContext.authorizer()));
         autoAbort = new AutoAbort(context);
         subscriptions.onRejection(autoAbort::rejected);
-        retention = new RetentionJob(serverContext.replica(), System::nanoTime, System::currentTimeMillis);
+        RetentionClock clock = serverContext.threads().retentionClock();
+        retention = new RetentionJob(serverContext.replica(), clock::nanoTime, clock::millis);
         serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
         serve(serverContext, ports, context, manager);
     }
