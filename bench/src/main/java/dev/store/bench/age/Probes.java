@@ -27,11 +27,7 @@ final class Probes implements AutoCloseable {
         keys = new Keys(leader);
         http = new HttpClients(List.of(leader), 1, 1);
         client = StoreClient.builder().endpoints(leader).build();
-        byName.put("etcd: resume a watch of 10 keys", () -> keys.resume("few/", index)
-                .equals("few/0"));
-        byName.put("etcd: resume a watch of 10,000 keys", () -> keys.resume("many/", index)
-                .equals("many/0"));
-        byName.put("etcd: list 10 keys among the deleted ones", () -> keys.list("queue/") == FEW_KEYS);
+        // HTTP comes first, because a member closes a connection that stays silent.
         if (cluster instanceof LocalCluster) {
             get("Consul: poll a prefix", "/v1/kv/few/?recurse&index=" + index, "few/0");
             get("Consul: poll a key", "/v1/kv/few/0?index=" + index, "few/0");
@@ -40,6 +36,11 @@ final class Probes implements AutoCloseable {
             get("Spring: poll the configuration", "/spring/web/default", "blue");
             byName.put("Java: subscribe to a service", this::subscribe);
         }
+        byName.put("etcd: resume a watch of 10 keys", () -> keys.resume("few/", index)
+                .equals("few/0"));
+        byName.put("etcd: resume a watch of 10,000 keys", () -> keys.resume("many/", index)
+                .equals("many/0"));
+        byName.put("etcd: list 10 keys among the deleted ones", () -> keys.list("queue/") == FEW_KEYS);
     }
 
     /**
