@@ -47,6 +47,7 @@ class ReleaseRecorder {
             new AdapterRecords(release, node).record();
             OwnedLeases.record(release, Release.inProcess(directory, node), node);
             ProductionRecords.record(release, Release.inProcess(directory, node));
+            CleanupRecords.record(release, Release.inProcess(directory, node));
             new ZooKeeperRecords(release, node).record();
             try (InterruptedMigrations migrations = new InterruptedMigrations(release, directory, node)) {
                 migrations.record();

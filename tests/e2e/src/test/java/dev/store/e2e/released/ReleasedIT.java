@@ -80,6 +80,7 @@ class ReleasedIT {
         store.succeed("put shop/cart 1 --context ci");
         assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);
         ProductionRecords.check(release, store);
+        CleanupRecords.check(release, store);
     }
 
     @ParameterizedTest
