@@ -61,7 +61,7 @@ class HistoryCostTest {
         test.apply(Commands.compact(compacted));
         for (int i = 0; i < 200; i++) {
             HistoryQuery query = query(name(random, random.nextInt(6)), 1 << (6 + random.nextInt(14)));
-            long from = compacted + (random.nextBoolean() ? 0 : random.nextInt(3_000));
+            long from = (long) compacted + (random.nextBoolean() ? 0 : random.nextInt(3_000));
             long through = from + random.nextInt(3_000);
             List<String> applied = test.events.stream()
                     .filter(revision -> revision.revision() >= from && revision.revision() <= through)
