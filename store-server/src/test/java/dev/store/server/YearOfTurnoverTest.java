@@ -73,7 +73,7 @@ class YearOfTurnoverTest {
             // Each week deletes two entries. The trusted clock can be a week behind, if it started after the first
             // jump.
             TestCluster.await("the expiry of old deleted entries", () -> {
-                node.server().retentionClock().advance(Duration.ofMinutes(2));
+                node.advanceClock(Duration.ofMinutes(2));
                 return deletedEntries() <= 5 * 2;
             });
             assertThat(deletedEntries()).as("those of the last 30 days").isGreaterThanOrEqualTo(4 * 2);
@@ -108,7 +108,7 @@ class YearOfTurnoverTest {
         TestCluster.await("the deletion", () -> NamespacesGrpc.newBlockingStub(node.channel())
                 .delete(deletion)
                 .getDone());
-        node.server().retentionClock().advance(Duration.ofDays(7));
+        node.advanceClock(Duration.ofDays(7));
     }
 
     private void create(StoreClient client, String namespace, String name) {
@@ -159,7 +159,7 @@ class YearOfTurnoverTest {
     /** Only the table that keeps version numbers from repeating stays. */
     private void expireEverything() {
         awaitValue("the records", List.of("default VERSION_FLOORS"), () -> {
-            node.server().retentionClock().advance(Duration.ofDays(2));
+            node.advanceClock(Duration.ofDays(2));
             return records();
         });
     }

@@ -250,6 +250,10 @@ public final class LocalCluster extends Cluster {
             yaml += "zookeeper:\n  listen: \"" + zookeeperEndpoint(node) + "\"\n";
         }
         Path config = Files.writeString(settingsFile(node), yaml + backupYaml);
+        return new NodeCommand(List.of(program.toString(), "server", "--config", config.toString()), environment());
+    }
+
+    private Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>();
         if (!jvmOptions.isEmpty()) {
             environment.put("STORE_SERVER_JVM_OPTS", jvmOptions);
@@ -264,7 +268,7 @@ public final class LocalCluster extends Cluster {
         if (System.getenv("JAVA_HOME") == null) {
             environment.put("JAVA_HOME", System.getProperty("java.home"));
         }
-        return new NodeCommand(List.of(program.toString(), "server", "--config", config.toString()), environment);
+        return environment;
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.network.TcpProxy;
+import dev.store.server.NodeClock;
 import dev.store.server.StoreServer;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
@@ -389,6 +390,11 @@ public final class TestCluster implements AutoCloseable {
                 throw new IllegalStateException(name + " is not running");
             }
             return running;
+        }
+
+        /** Lets time pass for timestamps and retention, but not for leases. */
+        public void advanceClock(Duration time) {
+            NodeClock.advance(server(), time);
         }
 
         public boolean ready() {

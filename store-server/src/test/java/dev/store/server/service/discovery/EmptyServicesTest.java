@@ -20,7 +20,6 @@ import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
-import dev.store.server.NodeClock;
 import dev.store.server.core.records.Instances;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.testing.OneNode;
@@ -120,7 +119,7 @@ class EmptyServicesTest extends OneNode {
         assertThat(every(node(), "gone").getKnown()).isTrue();
 
         TestCluster.await("the expiry", () -> {
-            NodeClock.advance(node().server(), Duration.ofDays(1));
+            node().advanceClock(Duration.ofDays(1));
             try (KeyspaceView view = node().server().replica().view()) {
                 return !every(node(), "gone").getKnown()
                         && every(node(), Instances.NODES).getInstancesCount() == 0

@@ -1,4 +1,4 @@
-package dev.store.server.service.quota;
+package dev.store.server.crossprotocol;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.key;
