@@ -18,12 +18,17 @@ import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.UpdateCheckRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Scope;
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.DiscoveryRequest;
 import dev.store.server.compat.xds.v3.DiscoveryResponse;
 import dev.store.server.compat.xds.v3.Node;
+import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.discovery.DiscoveryCalls;
+import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.testing.TestCluster;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -146,27 +151,39 @@ class SharedRegistryTest {
         for (int i = 0; i < 3; i++) {
             DiscoveryCalls.register(
                     node(),
-                    DiscoveryCalls.ephemeral("loop", "real", "" + i, 60_000).setAddress("10.0.0." + (i + 1)));
+                    DiscoveryCalls.ephemeral("loop", "real", "" + i, 100_000).setAddress("10.0.0." + (i + 1)));
         }
+        node().advanceClock(Duration.ofMinutes(5));
         for (int i = 0; i < 15; i++) {
             DiscoveryCalls.register(
                     node(),
-                    DiscoveryCalls.ephemeral("loop", "crash", "" + i, 1_000).setAddress("10.0.1." + (i + 1)));
-            // The period of the loop.
-            Thread.sleep(200);
+                    DiscoveryCalls.ephemeral("loop", "crash", "" + i, 60_000)
+                            .setAddress("10.0.1." + (i + 1))
+                            .setDeregisterAfterMs(3_600_000));
+            node().advanceClock(Duration.ofSeconds(4));
         }
+        expire("crash", 15);
         awaitCritical(15);
         assertThat(DiscoveryCalls.resolve(node(), "loop").getProtected()).isFalse();
         assertThatCallersGetThreeInstances();
 
-        for (int i = 0; i < 3; i++) {
-            DiscoveryCalls.register(
-                    node(),
-                    DiscoveryCalls.ephemeral("loop", "real", "" + i, 1_000).setAddress("10.0.0." + (i + 1)));
-        }
+        node().advanceClock(Duration.ofMinutes(2));
+        expire("real", 3);
         awaitCritical(18);
         assertThat(DiscoveryCalls.resolve(node(), "loop").getProtected()).isTrue();
         assertThatCallersGetThreeInstances();
+    }
+
+    /** Revokes the leases of instances, as their expiry would. */
+    private void expire(String host, int instances) {
+        RecordCommand command = RecordCommand.by(Caller.job("lease"));
+        try (KeyspaceView view = node().server().replica().view()) {
+            for (int i = 0; i < instances; i++) {
+                view.get(Scope.records("default").key(new InstanceKey("loop", host, "" + i).heartbeatRecord()), 0)
+                        .ifPresent(heartbeat -> command.revoke(heartbeat.leaseId()));
+            }
+        }
+        node().server().replica().propose(command.build()).join();
     }
 
     private static void awaitCritical(int count) {

@@ -14,6 +14,7 @@ import dev.store.server.service.discovery.view.CheckStates;
 import dev.store.server.service.discovery.view.CrashLoop;
 import dev.store.server.service.discovery.view.LiveInstance;
 import dev.store.server.service.discovery.view.PanicThreshold;
+import dev.store.server.service.discovery.view.RemovalTimer;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
 import dev.store.server.service.discovery.view.ServiceView;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class InstanceReaper {
     private final LongSupplier nanoClock;
     private final RemovalBudget budget = new RemovalBudget();
     private final Set<Object> inFlight = ConcurrentHashMap.newKeySet();
-    private Map<Outage, Long> seenNanos = new HashMap<>();
+    private Map<Outage, RemovalTimer> timers = new HashMap<>();
     private long term;
 
     public InstanceReaper(Replica replica, ServiceRegistry registry, LongSupplier nanoClock) {
@@ -81,17 +82,17 @@ public final class InstanceReaper {
     public void run() {
         var info = replica.info();
         if (info.role() != MemberRole.MEMBER_ROLE_LEADER || !info.ready()) {
-            seenNanos.clear();
+            timers.clear();
             budget.clear();
             return;
         }
         if (info.term() != term) {
             term = info.term();
-            seenNanos.clear();
+            timers.clear();
             budget.clear();
         }
         long now = nanoClock.getAsLong();
-        Map<Outage, Long> still = new HashMap<>();
+        Map<Outage, RemovalTimer> still = new HashMap<>();
         for (String namespace : view.namespaces()) {
             List<Expiry> unrecorded = new ArrayList<>();
             for (ServiceSnapshot service : view.servicesAndNodes(namespace)) {
@@ -101,28 +102,33 @@ public final class InstanceReaper {
             }
             recordExpiries(namespace, unrecorded);
         }
-        seenNanos = still;
+        timers = still;
         budget.dropFull(now);
     }
 
     private void scan(
-            String namespace, ServiceSnapshot service, long now, Map<Outage, Long> still, List<Expiry> unrecorded) {
+            String namespace,
+            ServiceSnapshot service,
+            long now,
+            Map<Outage, RemovalTimer> still,
+            List<Expiry> unrecorded) {
         ToLongFunction<LiveInstance> holdMs = PanicThreshold.holdMs(service);
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(now);
         CrashLoop loop = new CrashLoop(service.instances());
         for (LiveInstance live : service.instances()) {
             if (!live.critical()) {
                 continue;
             }
             if (live.heartbeatExpiryUnrecorded() || !live.unrecordedExpiries().isEmpty()) {
-                unrecorded.add(new Expiry(live, loop.includes(live)));
+                unrecorded.add(new Expiry(live, loop.certainlyIncludes(live)));
             }
             outages(namespace, live).forEach((outage, afterMs) -> {
-                long since = seenNanos.getOrDefault(outage, now);
-                still.put(outage, since);
+                RemovalTimer timer = timers.getOrDefault(outage, new RemovalTimer(nowMs));
+                still.put(outage, timer);
                 if (afterMs > 0
+                        && timer.isDue(live, afterMs, holdMs.applyAsLong(live), nowMs)
                         // The heartbeat that would revive the instance may be waiting.
                         && replica.expiryPause().cause() == null
-                        && now - since >= TimeUnit.MILLISECONDS.toNanos(afterMs + holdMs.applyAsLong(live))
                         && inFlight.size() < MAX_IN_FLIGHT
                         && !inFlight.contains(outage)
                         && budget.tryAcquire(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Failure(
         long startMs, long noticedMs, long delayMs, long modifiedAtMs, boolean uncovered, boolean crashRecorded) {
-    private static final long TOGETHER_MS = 3_000;
+    static final long TOGETHER_MS = 3_000;
 
     /** @param results the last result of each check, by name */
     static Failure of(InstanceState critical, Map<String, CheckResult> results, long modifiedAtMs, boolean uncovered) {

@@ -2,34 +2,51 @@ package dev.store.server.service.discovery.view;
 
 import dev.store.api.v1.ServicePolicy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a mass failure from turnover. A service is protected if too few instances are left of those that were recently healthy at
- * the same time. The result depends only on the records, so it is the same on all members, and after a restart. ADR 0010 has the
- * reasons.
+ * Tells a mass failure from turnover. A service is protected if its healthy instances have dropped far below the number that it
+ * had <em>sustained</em>, and have not recovered. That number is a mean over time, so an instance counts only as long as it ran.
+ * The result depends only on the records, so it is the same on all members, and after a restart. ADR 0010 has the reasons.
  */
 final class MassFailure {
     private static final long RECENT_MS = 3_600_000;
 
-    /** An instance that started this soon after another one is not its replacement. */
-    private static final long SAME_DEPLOYMENT_MS = 3_000;
+    /** The length of the mean. Dead instances usually keep their records for as long. */
+    private static final long SUSTAINED_MS = 60_000;
 
-    private final List<LiveInstance> healthy;
-    private final CrashLoop loop;
-    private final int unexpired;
+    /** Failures that are further apart than this have different causes. */
+    private static final long SPREAD_MS = 300_000;
+
+    /** Instances that fail within this time, or within the time that it takes to notice a failure, are not survivors of it. */
+    private static final long SUDDEN_MS = 15_000;
+
+    /** In the order of their end. */
+    private final List<Failure> failures;
+
+    private final int healthy;
     private final int percent;
 
-    private MassFailure(List<LiveInstance> instances, int percent, long nowMs) {
-        this.healthy = instances.stream()
-                .filter(live -> !live.critical() && !live.draining())
-                .toList();
-        this.loop = new CrashLoop(instances);
-        this.unexpired = loop.unexpired(healthy, nowMs);
+    /** Counts a healthy instance from its registration. */
+    private final Timeline registered;
+
+    /** Counts a healthy instance only from its last change of status, because it may have failed and recovered. */
+    private final Timeline confirmed;
+
+    /** Counts only the instances that are healthy now. */
+    private final Timeline survivors;
+
+    private MassFailure(List<Failure> failures, List<LiveInstance> healthy, int percent) {
+        this.failures = failures;
+        this.healthy = healthy.size();
         this.percent = percent;
+        this.registered = new Timeline(failures, healthy.stream().mapToLong(LiveInstance::registeredAtMs));
+        this.confirmed = new Timeline(failures, healthy.stream().mapToLong(LiveInstance::sinceMs));
+        this.survivors = new Timeline(List.of(), healthy.stream().mapToLong(LiveInstance::registeredAtMs));
     }
 
     /**
@@ -38,60 +55,95 @@ final class MassFailure {
      * @param nowMs the time of the service's last write
      */
     static @Nullable Predicate<LiveInstance> find(List<LiveInstance> instances, ServicePolicy policy, long nowMs) {
-        MassFailure service = new MassFailure(instances, PanicThreshold.percent(policy), nowMs);
+        CrashLoop loop = new CrashLoop(instances);
+        List<LiveInstance> healthy = loop.withoutUnexpired(
+                instances.stream()
+                        .filter(live -> !live.critical() && !live.draining())
+                        .toList(),
+                nowMs);
         // While no instance is healthy, callers have nothing better than the last ones, however long ago those failed.
-        long oldestMs = service.healthy.isEmpty() ? 0 : nowMs - Math.max(RECENT_MS, policy.getProtectHoldMs());
+        long oldestMs = healthy.isEmpty() ? 0 : nowMs - Math.max(RECENT_MS, policy.getProtectHoldMs());
         List<Failure> failures = new ArrayList<>();
         for (LiveInstance live : instances) {
             Failure failure = live.failure();
-            if (failure != null
-                    && failure.noticedMs() >= oldestMs
-                    && !live.draining()
-                    && !service.loop.includes(live)) {
+            if (failure != null && failure.noticedMs() >= oldestMs && !live.draining() && !loop.includes(live)) {
                 failures.add(failure);
             }
         }
-        // Each peak is lower than the one before, so there are few rounds.
-        while (!failures.isEmpty()) {
-            Peak peak = Peak.of(failures);
-            List<Failure> later = failures.stream().filter(peak::precedes).toList();
-            List<Failure> group = failures.stream()
-                    .filter(one -> peak.overlaps(one) && !peak.precedes(one))
-                    .toList();
-            if (service.isOutage(peak, group, later)) {
-                return live -> !service.loop.includes(live) && peak.overlaps(Objects.requireNonNull(live.failure()));
-            }
-            failures = later;
+        int percent = PanicThreshold.percent(policy);
+        if (!PanicThreshold.protects(true, healthy.size(), healthy.size() + failures.size(), percent)) {
+            return null;
         }
-        return null;
+        failures.sort(Comparator.comparingLong(Failure::endMs));
+        Predicate<Failure> covered = new MassFailure(failures, healthy, percent).covered();
+        return covered == null
+                ? null
+                : live -> !loop.includes(live) && covered.test(Objects.requireNonNull(live.failure()));
     }
 
-    /**
-     * Whether the service has been below its threshold ever since these instances failed.
-     *
-     * @param later the instances that failed later
-     */
-    private boolean isOutage(Peak peak, List<Failure> failed, List<Failure> later) {
-        long youngestMs = failed.stream().mapToLong(Failure::startMs).max().orElseThrow();
-        long noticedMs = failed.stream().mapToLong(Failure::noticedMs).max().orElseThrow();
-        // A deployment starts the new instances before it stops the old ones. That does not make the service larger.
-        long replacementsFromMs = Math.max(
-                youngestMs + SAME_DEPLOYMENT_MS, peak.atMs() - Math.min(RECENT_MS, (peak.atMs() - youngestMs) / 2));
-        long originalMs = Math.min(peak.atMs(), replacementsFromMs);
-        int size = failed.size()
-                + healthy(live -> live.registeredAtMs() <= originalMs)
-                + (int) later.stream()
-                        .filter(one -> one.startMs() <= originalMs)
-                        .count();
-        Peak next = Peak.of(later);
-        int fewest = healthy(live -> live.sinceMs() <= noticedMs);
-        int most = Math.max(
-                healthy.size() - unexpired, next.instances() + healthy(live -> live.registeredAtMs() <= next.atMs()));
-        return PanicThreshold.protects(PanicThreshold.protects(false, fewest, size, percent), most, size, percent);
+    /** The instances of the drop, and those that failed just before it and were not replaced. */
+    private @Nullable Predicate<Failure> covered() {
+        int[] sizes = sizes();
+        int first = firstOfDrop(sizes);
+        if (first < 0) {
+            return null;
+        }
+        long dropMs = failures.get(first).endMs();
+        int missing = sizes[first] - registered.at(dropMs);
+        while (missing-- > 0 && first > 0 && failures.get(first - 1).endMs() >= dropMs - SPREAD_MS) {
+            first--;
+        }
+        long fromMs = failures.get(first).endMs();
+        return failure -> failure.startMs() <= dropMs && failure.endMs() >= fromMs;
     }
 
-    private int healthy(Predicate<LiveInstance> wanted) {
-        return (int) Math.min(
-                healthy.size() - unexpired, healthy.stream().filter(wanted).count());
+    /** The earliest failure soon after which the service was below its threshold, and has been ever since; -1 if there is none. */
+    private int firstOfDrop(int[] sizes) {
+        int found = -1;
+        int most = healthy;
+        int later = failures.size() - 1;
+        for (int i = failures.size() - 1; i >= 0; i--) {
+            Failure failure = failures.get(i);
+            long afterMs = failure.endMs() + Math.max(SUDDEN_MS, failure.delayMs());
+            // The number of healthy instances peaks just before a failure.
+            for (; failures.get(later).endMs() > afterMs; later--) {
+                most = Math.max(most, confirmed.at(failures.get(later).endMs()));
+            }
+            int size = sizes[i];
+            // Those that were healthy when the last of these failures was noticed are left.
+            int left = confirmed.startedBy(failures.get(later).noticedMs()) - confirmed.endedBy(afterMs);
+            if (PanicThreshold.protects(PanicThreshold.protects(false, left, size, percent), most, size, percent)) {
+                found = i;
+            }
+        }
+        return found;
+    }
+
+    /** The size of the service at each failure: the most that it has recently sustained. */
+    private int[] sizes() {
+        int[] sizes = new int[failures.size()];
+        int peak = 0;
+        for (int i = 0; i < sizes.length; i++) {
+            Failure failure = failures.get(i);
+            sizes[i] = Math.max(1, Math.min(sustained(failure.endMs()), withoutReplacements(failure)));
+            if (sizes[i] >= sizes[peak] || failure.endMs() - failures.get(peak).endMs() > SPREAD_MS) {
+                peak = i;
+            }
+            sizes[i] = sizes[peak];
+        }
+        return sizes;
+    }
+
+    /** The mean of a young service begins once its first instances have started. */
+    private int sustained(long ms) {
+        return registered.mean(Math.max(ms - SUSTAINED_MS, registered.firstMs() + Failure.TOGETHER_MS), ms);
+    }
+
+    /** A deployment starts the new instances before it stops the old ones. That does not make the service larger. */
+    private int withoutReplacements(Failure failure) {
+        long endMs = failure.endMs();
+        long fromMs =
+                Math.max(failure.startMs() + Failure.TOGETHER_MS, endMs - Math.min(RECENT_MS, failure.lifeMs() / 2));
+        return registered.at(endMs) - Math.max(0, survivors.at(endMs) - survivors.at(fromMs));
     }
 }

@@ -34,6 +34,7 @@ final class SimulatedService {
     private final Map<ByteString, RecordChange> stored = new HashMap<>();
     private final List<Life> lives = new ArrayList<>();
     private final List<RecordChange> transaction = new ArrayList<>();
+    private final Map<String, RemovalTimer> timers = new HashMap<>();
     private long revision;
     private int now;
     private int electedAt = FOREVER;
@@ -104,17 +105,21 @@ final class SimulatedService {
                             .build());
         } else if (now == expiry) {
             write(RecordKind.HEARTBEAT, key.heartbeatRecord(), null);
-            boolean crashed =
-                    new CrashLoop(snapshot().instances()).includes(Objects.requireNonNull(view.find("default", key)));
+            boolean crashed = new CrashLoop(snapshot().instances())
+                    .certainlyIncludes(Objects.requireNonNull(view.find("default", key)));
             write(
                     RecordKind.CHECK,
                     key.checkRecord(InstanceKey.HEARTBEAT),
                     CheckRecord.newBuilder().setCrashed(crashed).build());
-        } else if (removes && now >= timerStart + 60) {
+        } else if (removes && now >= timerStart) {
             LiveInstance live = view.find("default", key);
             if (live != null
-                    && (now - timerStart - 60) * 1_000L
-                            >= PanicThreshold.holdMs(snapshot()).applyAsLong(live)) {
+                    && timers.computeIfAbsent(key + "@" + timerStart, any -> new RemovalTimer(timerStart * 1_000L))
+                            .isDue(
+                                    live,
+                                    60_000,
+                                    PanicThreshold.holdMs(snapshot()).applyAsLong(live),
+                                    now * 1_000L)) {
                 write(RecordKind.INSTANCE, key.instanceRecord(), null, false);
                 write(RecordKind.CHECK, key.checkRecord(InstanceKey.HEARTBEAT), null, false);
                 write(

@@ -42,6 +42,94 @@ class TurnoverTest {
         assertThat(service.snapshot().instances()).hasSize(5);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2,5,40,0", "1,9,40,0", "3,8,30,16", "2,20,90,5"})
+    void replicasThatCrashInStepNeverStartProtection(int healthy, int replicas, int period, int life) {
+        service.add("real", healthy, 0, 0, FOREVER);
+        for (int round = 0; round < 5; round++) {
+            service.add("bad" + round, replicas, 30 + round * period, 0, life);
+        }
+
+        assertThat(service.runUntil(600).everProtected()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1,56,75", "2,1,56,75", "4,1,56,130", "1,3,56,75", "2,3,56,110"})
+    void aLoopThatRunsOnThroughLeaderChangesNeverStartsProtection(int period, int replicas, int lost, int elected) {
+        service.add("real", 2, 0, 0, FOREVER).withoutLeader(lost, elected);
+        for (int i = 0; i < replicas; i++) {
+            service.add("loop" + i, 160 / period, 1, period, 0);
+        }
+
+        assertThat(service.runUntil(300).everProtected()).isFalse();
+        assertThat(service.snapshot().instances()).hasSize(2);
+    }
+
+    @Test
+    void aLoopThatBeginsDuringLeaderChangesIsRecognizedByItsLaterCrashes() {
+        service.add("real", 2, 0, 0, FOREVER).add("loop", 100, 60, 1, 0).withoutLeader(60, 110);
+
+        assertThat(service.runUntil(130).covered()).isEmpty();
+        assertThat(service.runUntil(300).snapshot().instances()).hasSize(2);
+    }
+
+    @Test
+    void aShortBurstOfCrashesStartsNoProtection() {
+        assertThat(service.add("real", 1, 0, 0, FOREVER)
+                        .add("loop", 4, 10, 1, 0)
+                        .runUntil(120)
+                        .everProtected())
+                .isFalse();
+    }
+
+    @Test
+    void aGradualScaleDownStartsNoProtection() {
+        assertThat(killOneEvery(30).runUntil(400).everProtected()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3", "5"})
+    void aCascadeOfFailuresIsCoveredAsAWhole(int seconds) {
+        assertThat(killOneEvery(seconds).runUntil(400).covered()).hasSize(8);
+    }
+
+    private SimulatedService killOneEvery(int seconds) {
+        for (int i = 0; i < 8; i++) {
+            service.add("killed" + i, 1, 0, 0, 100 + i * seconds);
+        }
+        return service.add("left", 2, 0, 0, FOREVER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2", "4"})
+    void aCrashLoopThatStartsDuringAMassFailureCostsNoInstance(int period) {
+        service.add("left", 1, 0, 0, FOREVER).add("real", 9, 0, 0, 20).add("loop", 100 / period, 120, period, 0);
+
+        assertThat(service.runUntil(160).covered()).hasSize(9).containsOnly("real");
+        assertThat(service.runUntil(400).covered()).hasSize(9).containsOnly("real");
+    }
+
+    @Test
+    void anEarlierCrashDoesNotHideAMassFailure() {
+        service.add("crash", 1, 5, 0, 0).add("real", 8, 10, 0, 50).add("late", 1, 20, 0, 40);
+
+        assertThat(service.runUntil(300).covered()).hasSize(9).doesNotContain("crash");
+    }
+
+    @Test
+    void oneNewRegistrationDoesNotMakeAnEarlyMassFailureACrashLoop() {
+        service.add("left", 1, 0, 0, FOREVER).add("real", 9, 0, 0, 12).add("new", 1, 20, 0, FOREVER);
+
+        assertThat(service.runUntil(600).covered()).hasSize(9);
+    }
+
+    @Test
+    void aFailureSoonAfterADeploymentCoversOnlyTheNewInstances() {
+        service.add("old", 6, 0, 0, 30).add("new", 6, 28, 0, 22);
+
+        assertThat(service.runUntil(70).covered()).hasSize(6).containsOnly("new");
+    }
+
     @Test
     void blueAndGreenTogetherAreNotTheSizeOfTheService() {
         service.threshold(85).add("blue", 10, 0, 0, 600).add("green", 10, 500, 0, FOREVER);
