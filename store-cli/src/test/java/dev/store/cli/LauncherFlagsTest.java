@@ -85,7 +85,7 @@ class LauncherFlagsTest {
     }
 
     @Test
-    void aLargeHeapGetsACollectorAndBuffersThatSuitIt() throws Exception {
+    void aHeapGetsACollectorAndBuffersThatSuitIt() throws Exception {
         // Only a real JVM can compute the size of the heap.
         Files.writeString(
                 home.resolve("bin/java"),
@@ -102,6 +102,7 @@ class LauncherFlagsTest {
                 .doesNotContain(SERIAL, YOUNG, "-Xmn40m");
         assertThat(flags(Map.of("STORE_HEAP_PERCENT", "50", "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=1g"), "server"))
                 .contains(SERIAL, YOUNG);
+        assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-Xmx128m"), "server")).contains(SERIAL, "-XX:MaxNewSize=10m");
         assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=8g -Xmx4g -XX:MaxGCPauseMillis=20"), "server"))
                 .contains(G1, buffers)
                 .noneMatch(flag -> flag.contains("Pause"));
