@@ -1,12 +1,13 @@
 package dev.store.raft;
 
-/** Scales the limits on counts, which are stated for the default heap of 512 MiB, to the heap of this process. */
+/** Scales the limits on counts and sizes, which are stated for the default heap of 512 MiB, to the heap of this process. */
 public final class HeapScale {
     /** The highest factor, which keeps every scaled limit within an {@code int}. */
     public static final int MAX_FACTOR = 1_000;
 
     private static final long DEFAULT_HEAP_BYTES = 512L << 20;
     private static final int FACTOR = factor(Runtime.getRuntime().maxMemory());
+    private static final int DIVISOR = divisor(Runtime.getRuntime().maxMemory());
 
     private HeapScale() {}
 
@@ -19,6 +20,28 @@ public final class HeapScale {
         // Some collectors report a little less than -Xmx.
         long heaps = (heapBytes / (DEFAULT_HEAP_BYTES / 8) + 1) / 8;
         return (int) Math.max(1, Math.min(MAX_FACTOR, heaps));
+    }
+
+    /** By how much this heap divides buffers and the sizes of requests; 1 for the default heap and larger ones. */
+    public static int divisor() {
+        return DIVISOR;
+    }
+
+    /** The free part of a heap shrinks faster than the heap, because an idle member needs the same memory in each. */
+    static int divisor(long heapBytes) {
+        long mebibytes = heapBytes >> 20;
+        if (mebibytes >= 448) {
+            return 1;
+        }
+        if (mebibytes >= 224) {
+            return 2;
+        }
+        return mebibytes >= 168 ? 4 : 8;
+    }
+
+    /** The size of each of the two large caches, of records and of configuration contents. */
+    public static long cacheBytes() {
+        return Runtime.getRuntime().maxMemory() / 8 / DIVISOR;
     }
 
     /** The limit for this heap, given the one for the default heap. */

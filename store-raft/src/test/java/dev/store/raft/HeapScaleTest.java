@@ -12,4 +12,10 @@ class HeapScaleTest {
     void theFactorCountsWholeDefaultHeaps(long mebibytes, int factor) {
         assertThat(HeapScale.factor(mebibytes << 20)).isEqualTo(factor);
     }
+
+    @ParameterizedTest
+    @CsvSource({"64, 8", "127, 8", "188, 4", "247, 2", "455, 1", "508, 1", "4096, 1"})
+    void onlyAHeapBelowTheDefaultHasADivisor(long mebibytes, int divisor) {
+        assertThat(HeapScale.divisor(mebibytes << 20)).isEqualTo(divisor);
+    }
 }

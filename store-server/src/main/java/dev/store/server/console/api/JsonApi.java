@@ -1,6 +1,7 @@
 package dev.store.server.console.api;
 
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
@@ -141,7 +142,9 @@ public final class JsonApi implements HttpService {
         if (request instanceof ResolveRequest resolve) {
             return ResolveJson.respond(context, store.channelFor(context), options(context), resolve);
         }
-        ClientCall<Message, Message> call = store.channelFor(context).newCall(method.grpc(), options(context));
+        CallOptions options =
+                method.isStream() ? options(context) : options(context).withExecutor(MoreExecutors.directExecutor());
+        ClientCall<Message, Message> call = store.channelFor(context).newCall(method.grpc(), options);
         CompletableFuture<HttpResponse> response = method.isStream()
                 ? CompletableFuture.completedFuture(EventStream.start(context, method, call, request))
                 : AdapterCalls.call(call, request).thenCompose(reply -> JSON.respond(context, reply));

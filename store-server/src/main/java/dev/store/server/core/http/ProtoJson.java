@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.raft.HeapScale;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
@@ -25,6 +26,9 @@ import java.util.concurrent.Executor;
 public final class ProtoJson {
     /** A message of this size or larger would delay all connections of an event loop while it is converted. */
     private static final int LARGE_BYTES = 64 << 10;
+
+    /** A message takes three times its size while it is converted. Only a small heap lacks the reserve for that. */
+    private static final int COUNTED_COPIES = Math.min(3, HeapScale.divisor());
 
     private final JsonFormat.Printer printer;
 
@@ -62,23 +66,33 @@ public final class ProtoJson {
                 .whenComplete((chunks, failure) -> release.run());
     }
 
-    /** Builds a response with status 200, and charges it to the response memory. */
+    /**
+     * Builds a response with status 200 on another thread. Call it on the thread that produced the message, so that it counts against
+     * the response memory without a gap, in which further responses would be admitted.
+     */
     public CompletableFuture<HttpResponse> respond(ServiceRequestContext context, Message message) {
-        return encode(context, message).thenApply(parts -> {
-            int bytes = parts.stream().mapToInt(HttpData::length).sum();
-            LargeHttpResponses.hold(context, bytes);
-            HttpResponseWriter out = HttpResponse.streaming();
-            // Fails if the client has disconnected.
-            boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
-                    .contentType(MediaType.JSON)
-                    .contentLength(bytes)
-                    .build());
-            for (HttpData part : parts) {
-                wanted = wanted && out.tryWrite(part);
-            }
-            out.close();
-            return out;
-        });
+        int bytes = message.getSerializedSize();
+        Runnable release = LargeHttpResponses.reserve(context, bytes * COUNTED_COPIES);
+        return CompletableFuture.supplyAsync(
+                        () -> send(context, chunks(message)),
+                        bytes < LARGE_BYTES ? context.eventLoop() : context.blockingTaskExecutor())
+                .whenComplete((response, failure) -> release.run());
+    }
+
+    private static HttpResponse send(ServiceRequestContext context, List<HttpData> parts) {
+        int bytes = parts.stream().mapToInt(HttpData::length).sum();
+        LargeHttpResponses.hold(context, bytes);
+        HttpResponseWriter out = HttpResponse.streaming();
+        // Fails if the client has disconnected.
+        boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
+                .contentType(MediaType.JSON)
+                .contentLength(bytes)
+                .build());
+        for (HttpData part : parts) {
+            wanted = wanted && out.tryWrite(part);
+        }
+        out.close();
+        return out;
     }
 
     private List<HttpData> chunks(Message message) {

@@ -1,5 +1,6 @@
 package dev.store.server.compat.etcd.json;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpMethod;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * etcd's JSON gateway: the v3 API as JSON over HTTP. The path selects the method, and the body of the POST is the
@@ -130,10 +132,13 @@ final class EtcdGateway implements HttpService {
                                 || mayBeHuge(op.getRequestDeleteRange()));
     }
 
-    /** Delivers responses on the event loop, so that serializing them does not block the threads that produce them. */
+    /** Delivers a stream on the event loop, so that serializing it does not block its producer. The printer moves a unary response. */
     private ClientCall<Message, Message> newCall(
             ServiceRequestContext context, MethodDescriptor<Message, Message> method) {
-        return store.channelFor(context).newCall(method, CallOptions.DEFAULT.withExecutor(context.eventLoop()));
+        Executor executor = method.getType() == MethodDescriptor.MethodType.UNARY
+                ? MoreExecutors.directExecutor()
+                : context.eventLoop();
+        return store.channelFor(context).newCall(method, CallOptions.DEFAULT.withExecutor(executor));
     }
 
     private static HttpResponse unaryResponse(CompletableFuture<HttpResponse> response) {
