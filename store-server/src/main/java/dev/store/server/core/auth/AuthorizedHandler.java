@@ -10,10 +10,17 @@ import io.grpc.ServerServiceDefinition;
  * Marks the handler of a method that is authorized by a {@link MethodPermission} or was declared public. The client port accepts no
  * other handlers.
  *
+ * @param mayWrite whether a call can change stored data
  * @param <Q> the request type
  * @param <A> the response type
  */
-public record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler) implements ServerCallHandler<Q, A> {
+public record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler, boolean mayWrite)
+        implements ServerCallHandler<Q, A> {
+    /** Marks the handler of a method that changes nothing. */
+    public AuthorizedHandler(ServerCallHandler<Q, A> handler) {
+        this(handler, false);
+    }
+
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, A> call, Metadata headers) {
         return handler.startCall(call, headers);

@@ -211,8 +211,7 @@ public final class GrpcPort {
 
     /** Adds a public service. Fails if one of its methods has no {@link dev.store.server.core.auth.MethodPermission}. */
     public GrpcPort add(ServerServiceDefinition service) {
-        AuthorizedHandler.requireForAll(service);
-        services.add(service.getServiceDescriptor().getName());
+        register(service);
         return addPublic(ServerInterceptors.intercept(service, checks));
     }
 
@@ -223,8 +222,7 @@ public final class GrpcPort {
      *     failure to the errors of that protocol
      */
     public GrpcPort add(ServerServiceDefinition service, ServerInterceptor... translators) {
-        AuthorizedHandler.requireForAll(service);
-        services.add(service.getServiceDescriptor().getName());
+        register(service);
         return addPublic(ServerInterceptors.intercept(ServerInterceptors.intercept(service, checks), translators));
     }
 
@@ -233,8 +231,11 @@ public final class GrpcPort {
      * call limits do not apply, because clients' reads and writes depend on peer calls.
      */
     public GrpcPort addInternal(BindableService service) {
+        ServerServiceDefinition bound = service.bindService();
+        // A peer call can carry a forwarded write.
+        bound.getServiceDescriptor().getMethods().forEach(responses::addWrite);
         return addGuarded(
-                ServerInterceptors.intercept(service, memberChecks), responses, admission.forMembers(), failures);
+                ServerInterceptors.intercept(bound, memberChecks), responses, admission.forMembers(), failures);
     }
 
     /** Fails the calls of unknown methods whose full names begin with a prefix. Anyone may see the error. */
@@ -289,6 +290,16 @@ public final class GrpcPort {
                 .addServices(guarded)
                 .build()
                 .start();
+    }
+
+    private void register(ServerServiceDefinition service) {
+        AuthorizedHandler.requireForAll(service);
+        services.add(service.getServiceDescriptor().getName());
+        for (var method : service.getMethods()) {
+            if (method.getServerCallHandler() instanceof AuthorizedHandler<?, ?> handler && handler.mayWrite()) {
+                responses.addWrite(method.getMethodDescriptor());
+            }
+        }
     }
 
     private GrpcPort addPublic(ServerServiceDefinition service) {

@@ -146,7 +146,7 @@ public final class ServiceMethods {
             Function<Caller, ServerCallHandler<Q, A>> handler) {
         boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
         AuthorizedMethod<Q> authorized = new AuthorizedMethod<>(rule, callers, ResponseCheck.of(asGenerated(method)));
-        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>((call, headers) -> {
+        ServerCallHandler<Q, A> checked = (call, headers) -> {
             Authorizer authorizer = CallerResolver.authorizer(call);
             // A stream may still be open when access control is turned on, so it is always wrapped. Unary calls are
             // short, and skip the wrapper while access control is off.
@@ -156,7 +156,9 @@ public final class ServiceMethods {
             return once && authorizer.isAccessControlOff()
                     ? serve.apply(callers.of(authorizer, call, headers).caller(), call)
                     : AuthorizedCall.start(authorizer, authorized, call, headers, serve);
-        })));
+        };
+        boolean mayWrite = rule.auditCategory() != MethodPermission.AuditCategory.NEVER;
+        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>(checked, mayWrite)));
         return this;
     }
 

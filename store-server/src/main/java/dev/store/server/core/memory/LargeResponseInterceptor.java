@@ -1,5 +1,6 @@
 package dev.store.server.core.memory;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.concurrent.FatalErrors;
@@ -8,6 +9,7 @@ import io.grpc.ForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -19,6 +21,8 @@ import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
     private final ResponseMemory memory;
     private final Consumer<SocketAddress> disconnect;
     private final Duration timeout;
+    private final Set<String> writes = ConcurrentHashMap.newKeySet();
 
     /**
      * @param disconnect closes the connection from an address
@@ -41,6 +46,13 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
         this.memory = memory;
         this.disconnect = disconnect;
         this.timeout = timeout;
+    }
+
+    /** Declares a method that can write. If its only response is dropped, the error must not say that nothing was changed. */
+    public void addWrite(MethodDescriptor<?, ?> method) {
+        if (method.getType().serverSendsOneMessage()) {
+            writes.add(method.getFullMethodName());
+        }
     }
 
     @Override
@@ -104,7 +116,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
             if (waits) {
                 awaitRoom();
             } else {
-                refuse(memory.overloadedError());
+                refuse();
             }
         }
 
@@ -117,7 +129,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
                         dropParked();
                         refused = true;
                     }
-                    refuse(memory.overloadedError());
+                    refuse();
                 } else if (!ended) {
                     // Keep waiting: a closed stream would lose its position, and clients that do not read are
                     // eventually disconnected.
@@ -155,7 +167,13 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
             parked.clear();
         }
 
-        private void refuse(StoreException reason) {
+        private void refuse() {
+            StoreException reason = memory.overloadedError();
+            if (writes.contains(getMethodDescriptor().getFullMethodName())) {
+                reason = new StoreException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the request was executed, but there is no room for its response; " + reason.getMessage());
+            }
             StatusRuntimeException told = GrpcErrors.toGrpc(reason);
             Metadata trailers = told.getTrailers();
             super.close(told.getStatus(), trailers == null ? new Metadata() : trailers);

@@ -80,7 +80,7 @@ class LargeResponseInterceptorTest {
         }
     }
 
-    private void serve(Duration timeout) throws IOException {
+    private LargeResponseInterceptor serve(Duration timeout) throws IOException {
         KVGrpc.KVImplBase service = new KVGrpc.KVImplBase() {
             @Override
             public void get(GetRequest request, StreamObserver<GetResponse> call) {
@@ -91,6 +91,7 @@ class LargeResponseInterceptorTest {
             }
         };
         ConnectionRegistry open = new ConnectionRegistry();
+        LargeResponseInterceptor responses = new LargeResponseInterceptor(memory, open::disconnect, timeout);
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
@@ -98,10 +99,11 @@ class LargeResponseInterceptorTest {
                 .directExecutor()
                 .addService(ServerInterceptors.intercept(
                         ServerInterceptors.useMarshalledMessages(service.bindService(), new PassThroughMarshaller()),
-                        new LargeResponseInterceptor(memory, open::disconnect, timeout)))
+                        responses))
                 .build()
                 .start();
         servers.add(server);
+        return responses;
     }
 
     @AfterEach
@@ -144,6 +146,14 @@ class LargeResponseInterceptorTest {
         first.call.cancel("for the test", null);
         TestCluster.await("the memory is released", () -> memory.heldBytes() == 0);
         assertThat(new Call().read().ended()).isEqualTo(Status.Code.OK);
+    }
+
+    @Test
+    void aWriteWhoseResponseIsDroppedIsNotReportedAsRefused() throws IOException {
+        serve(Duration.ofMillis(50)).addWrite(KVGrpc.getGetMethod());
+        unread();
+
+        assertThat(new Call().read().ended()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
