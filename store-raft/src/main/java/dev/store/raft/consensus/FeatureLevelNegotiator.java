@@ -63,6 +63,9 @@ final class FeatureLevelNegotiator {
         if (level >= FeatureLevel.FLEET) {
             entry.setHeapFactor(HeapScale.factor());
         }
+        if (level >= FeatureLevel.CLEANUP && HeapScale.divisor() > 1) {
+            entry.setHeapDivisor(HeapScale.divisor());
+        }
     }
 
     /** Polls the members periodically until this member's highest feature level is in effect. */

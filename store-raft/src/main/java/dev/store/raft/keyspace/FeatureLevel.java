@@ -55,7 +55,7 @@ public final class FeatureLevel {
 
     /**
      * The removal of records that have outlived their subject, such as deleted configuration entries, and the deletion of
-     * namespaces. Older members assume that the record of an entry is never removed.
+     * namespaces. Older members assume that the record of an entry is never removed. Also {@link #heapDivisor}.
      */
     public static final int CLEANUP = 11;
 
@@ -77,5 +77,10 @@ public final class FeatureLevel {
     /** The factor by which an entry multiplies the limits on leases and client sessions. */
     public static int heapFactor(LogBatch batch) {
         return batch.getLevel() >= FLEET ? Math.max(1, batch.getHeapFactor()) : 1;
+    }
+
+    /** The number by which an entry divides the limits on the changes and results of writes to keys. */
+    public static int heapDivisor(LogBatch batch) {
+        return batch.getLevel() >= CLEANUP ? Math.max(1, batch.getHeapDivisor()) : 1;
     }
 }

@@ -27,7 +27,13 @@ public record WatchOptions(
 
     /** The limits of a member. */
     public static final WatchOptions DEFAULTS = new WatchOptions(
-            16L << 20, 32L << 20, 1_024, 1 << 20, 256 << 10, 512, HeapScale.of(Limits.WATCHES_PER_MEMBER));
+            (16L << 20) / HeapScale.divisor(),
+            (32L << 20) / HeapScale.divisor(),
+            1_024,
+            1 << 20,
+            256 << 10,
+            512,
+            HeapScale.of(Limits.WATCHES_PER_MEMBER));
 
     public WatchOptions {
         positive("ringBytes", ringBytes);

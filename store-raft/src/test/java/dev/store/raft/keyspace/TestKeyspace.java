@@ -24,6 +24,7 @@ public final class TestKeyspace {
     public long wallTimeMs = 1_000_000;
     public long leaseTimeMs = 1_000;
     public int level;
+    public int heapDivisor;
 
     public TestKeyspace(OrderedStore store) {
         this(store, LeaseObserver.NONE, () -> {});
@@ -57,6 +58,7 @@ public final class TestKeyspace {
                 .setWallTimeMs(wallTimeMs)
                 .setLeaseTimeMs(leaseTimeMs)
                 .setLevel(level)
+                .setHeapDivisor(heapDivisor)
                 .addAllCommands(List.of(commands))
                 .build();
     }

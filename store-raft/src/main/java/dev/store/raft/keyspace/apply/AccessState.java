@@ -99,7 +99,7 @@ final class AccessState {
         }
     }
 
-    private static boolean isAccessRecord(ByteString scopedKey) {
+    static boolean isAccessRecord(ByteString scopedKey) {
         // The first comparisons rule out nearly all keys.
         return scopedKey.size() > RECORDS.size()
                 && scopedKey.byteAt(RECORDS.size() - 1) == ScopedKey.RECORD_AREA

@@ -75,8 +75,9 @@ final class BatchApplier {
      * @param inTerm whether the lease clock shows the time at which the entry was proposed
      * @param featureLevel the {@link FeatureLevel} at which it is applied
      * @param heapFactor multiplies the limits on leases and client sessions
+     * @param heapDivisor divides the limits on the changes and results of writes to keys
      */
-    record Stamp(boolean inTerm, int featureLevel, int heapFactor) {}
+    record Stamp(boolean inTerm, int featureLevel, int heapFactor, int heapDivisor) {}
 
     /** The parts of the state that are held in memory. */
     record Tables(LeaseTable leases, SessionTable sessions, AccessState access) {}
@@ -237,18 +238,21 @@ final class BatchApplier {
                 granted.add(grant.getLeaseId());
             }
             TxnRules rules = TxnRules.of(command, stamp.featureLevel);
-            Mutation mutation = mutation(scope, command.getPrincipal(), budget, rules);
+            // Services plan their writes to records for the full limits. A client can split its write.
+            int divisor = scope.area() == ScopedKey.RECORD_AREA ? 1 : stamp.heapDivisor;
+            Mutation mutation = mutation(scope, command.getPrincipal(), budget, rules, divisor);
             switch (command.getKindCase()) {
                 case PUT -> result.setPut(mutation.put(command.getPut()));
                 case DELETE -> result.setDelete(mutation.delete(command.getDelete()));
-                case TXN -> result.setTxn(new TxnEvaluator(mutation, rules).evaluate(command.getTxn()));
+                case TXN ->
+                    result.setTxn(new TxnEvaluator(mutation, rules.resultBytes(divisor)).evaluate(command.getTxn()));
                 case COMPACT -> result.setEmpty(compact(command.getCompact()));
                 case GRANT_LEASE, REVOKE_LEASE, RENEW_LEASES, CHECKPOINT_LEASES, EXPIRE_LEASES ->
                     leaseCommands.apply(command, scope.namespace(), result);
                 case ZNODE -> result.setZnode(applyZnode(command));
                 case KIND_NOT_SET -> throw unknownKind();
             }
-            budget.spendResult(resultBytes(result));
+            budget.spendResult(resultBytes(result), divisor);
             budget.require(leaseCommands.attachedKeys(command.getRevokesList()), 0);
             if (scope.area() == ScopedKey.RECORD_AREA) {
                 access.requireAdministrator(mutation.changes(), command, stamp.featureLevel);
@@ -306,7 +310,7 @@ final class BatchApplier {
 
     /** Creates a mutation that takes effect at the next revision, if it is {@linkplain #commit committed}. */
     Mutation mutation(Scope scope, String principal) {
-        return mutation(scope, principal, budget, TxnRules.STORE);
+        return mutation(scope, principal, budget, TxnRules.STORE, 1);
     }
 
     /**
@@ -314,11 +318,11 @@ final class BatchApplier {
      * committed.
      */
     Mutation unboundedMutation(Scope scope, String principal) {
-        return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST), TxnRules.STORE);
+        return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST), TxnRules.STORE, 1);
     }
 
-    private Mutation mutation(Scope scope, String principal, EntryBudget within, TxnRules rules) {
-        Mutation.Stamp next = new Mutation.Stamp(scope, revision + 1, wallTimeMs, principal);
+    private Mutation mutation(Scope scope, String principal, EntryBudget within, TxnRules rules, int divisor) {
+        Mutation.Stamp next = new Mutation.Stamp(scope, revision + 1, wallTimeMs, principal, divisor);
         return new Mutation(records, leases, next, previousValues, within, rules);
     }
 

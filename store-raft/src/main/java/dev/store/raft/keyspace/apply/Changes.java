@@ -25,6 +25,7 @@ final class Changes extends RevisionEvents.Packed {
     private final String by;
     private final PreviousValues values;
     private final EntryBudget budget;
+    private final int divisor;
     /** Each element is an event, or the bytes of a packed deletion. */
     private final List<Object> changes = new ArrayList<>(1);
 
@@ -39,8 +40,10 @@ final class Changes extends RevisionEvents.Packed {
      * @param by the principal that makes all changes
      * @param values limits the memory for previous values
      * @param budget limits the size of the list
+     * @param divisor divides the limits of the budget
      */
-    Changes(long revision, long atMs, String by, PreviousValues values, EntryBudget budget) {
+    Changes(long revision, long atMs, String by, PreviousValues values, EntryBudget budget, int divisor) {
+        this.divisor = divisor;
         this.budget = budget;
         this.revision = revision;
         this.atMs = atMs;
@@ -53,7 +56,7 @@ final class Changes extends RevisionEvents.Packed {
         bytes += key.size() + EntryBudget.CHANGE_BYTES;
         // The value is held here, and twice more in the rows to be written.
         bytes += current == null ? 0 : 3L * current.value().size();
-        budget.require(changes.size() + 1, bytes);
+        budget.require(changes.size() + 1, bytes, divisor);
         if (current == null && previous != null && ++deletions > HistoryReader.ORDERED_CHANGES) {
             changes.add(LoggedChange.encodeRecord(new RowWriter(64 + key.size()).bytes(key), previous.withoutValue())
                     .done());
@@ -61,7 +64,8 @@ final class Changes extends RevisionEvents.Packed {
         }
         KeyRecord held = null;
         if (previous != null) {
-            held = values.held(previous);
+            // AccessState needs the previous value on every member, whatever its heap.
+            held = AccessState.isAccessRecord(key) ? previous : values.held(previous);
             whole &= held.value().size() == previous.value().size();
         }
         changes.add(new KeyEvent(key, revision, current, held, atMs, by));

@@ -47,13 +47,20 @@ public final class EntryBudget {
 
     /** Fails if a command with this many changes does not fit into the entry. */
     void require(int moreChanges, long moreBytes) {
-        if (!bounded || (changes + moreChanges <= CHANGES && bytes + moreBytes <= BYTES)) {
+        require(moreChanges, moreBytes, 1);
+    }
+
+    /** Like the other overload, with limits that are divided by a {@link FeatureLevel#heapDivisor}. */
+    void require(int moreChanges, long moreBytes, int divisor) {
+        int maxChanges = CHANGES / divisor;
+        long maxBytes = BYTES / divisor;
+        if (!bounded || (changes + moreChanges <= maxChanges && bytes + moreBytes <= maxBytes)) {
             return;
         }
-        if (moreChanges > CHANGES || moreBytes > BYTES) {
+        if (moreChanges > maxChanges || moreBytes > maxBytes) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
-                    "changes: more than " + (moreChanges > CHANGES ? CHANGES + " keys" : BYTES + " bytes")
+                    "changes: more than " + (moreChanges > maxChanges ? maxChanges + " keys" : maxBytes + " bytes")
                             + " (expected: at most that at once; nothing was changed; go on in parts)");
         }
         throw overloaded();
@@ -66,8 +73,9 @@ public final class EntryBudget {
     }
 
     /** Charges a command's result to the budget. Fails if the results of the entry become too large. */
-    void spendResult(int moreBytes) {
-        if (bounded && resultBytes + moreBytes > RESULT_BYTES) {
+    void spendResult(int moreBytes, int divisor) {
+        // Lease and znode commands have already taken effect, and are charged nothing.
+        if (bounded && moreBytes > 0 && resultBytes + moreBytes > RESULT_BYTES / divisor) {
             throw overloaded();
         }
         resultBytes += moreBytes;

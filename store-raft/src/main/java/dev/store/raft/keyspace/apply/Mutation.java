@@ -57,8 +57,9 @@ final class Mutation implements TxnEvaluator.Effects {
      * @param revision the revision that the command gets if it changes anything
      * @param atMs the time of the change, in ms since 1970
      * @param by the caller's principal
+     * @param divisor divides the limits on the command's changes and results
      */
-    record Stamp(Scope scope, long revision, long atMs, String by) {}
+    record Stamp(Scope scope, long revision, long atMs, String by, int divisor) {}
 
     /**
      * @param values limits the memory for replaced and deleted values
@@ -76,7 +77,7 @@ final class Mutation implements TxnEvaluator.Effects {
         this.records = new StagedRecords(base);
         this.leases = leases;
         this.stamp = stamp;
-        this.changes = new Changes(stamp.revision, stamp.atMs, stamp.by, values, budget);
+        this.changes = new Changes(stamp.revision, stamp.atMs, stamp.by, values, budget, stamp.divisor);
         this.bounded = budget.isBounded();
     }
 
@@ -105,8 +106,8 @@ final class Mutation implements TxnEvaluator.Effects {
         // A range within a write sees the earlier writes of the command, and reports the revision that they will get.
         long revision = changes.isEmpty() ? stamp.revision - 1 : stamp.revision;
         return rules == TxnRules.ETCD
-                ? EtcdRangeEvaluator.evaluate(records, stamp.scope, range, revision)
-                : RangeEvaluator.evaluate(records, stamp.scope, range, revision, bounded);
+                ? EtcdRangeEvaluator.evaluate(records, stamp.scope, range, revision, stamp.divisor)
+                : RangeEvaluator.evaluate(records, stamp.scope, range, revision, bounded, stamp.divisor);
     }
 
     @Override
@@ -199,10 +200,10 @@ final class Mutation implements TxnEvaluator.Effects {
                 + (rules == TxnRules.ETCD
                         ? CodedOutputStream.computeMessageSize(DeleteResult.PREVIOUS_FIELD_NUMBER, entry)
                         : key.size() + previous.value().size());
-        if (bytes > rules.resultBytes) {
+        if (bytes > rules.resultBytes(stamp.divisor)) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
-                    "delete: more than " + rules.resultBytes
+                    "delete: more than " + rules.resultBytes(stamp.divisor)
                             + " bytes of previous entries (expected: at most that; nothing was deleted)");
         }
         result.addPrevious(entry);

@@ -1,5 +1,6 @@
 package dev.store.raft.keyspace.apply;
 
+import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
 
 /**
@@ -9,7 +10,7 @@ import dev.store.raft.keyspace.KeyRecord;
  */
 final class PreviousValues {
     /** The limit for all commands of an entry together. */
-    static final long MAX_BYTES = 16L << 20;
+    static final long MAX_BYTES = (16L << 20) / HeapScale.divisor();
 
     private long bytes;
 

@@ -167,7 +167,8 @@ public final class StoredKeyspace implements Keyspace {
                 Math.max(before.wallTimeMs(), batch.getWallTimeMs()),
                 stampedInTerm ? Math.max(before.leaseTimeMs(), batch.getLeaseTimeMs()) : before.leaseTimeMs(),
                 before.hash());
-        BatchApplier.Stamp stamp = new BatchApplier.Stamp(stampedInTerm, level, FeatureLevel.heapFactor(batch));
+        BatchApplier.Stamp stamp = new BatchApplier.Stamp(
+                stampedInTerm, level, FeatureLevel.heapFactor(batch), FeatureLevel.heapDivisor(batch));
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
         List<CommandResult> results = applier.apply(commands, lastRevision);

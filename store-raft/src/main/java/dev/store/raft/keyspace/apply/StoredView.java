@@ -1,6 +1,7 @@
 package dev.store.raft.keyspace.apply;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Compare;
@@ -13,6 +14,7 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
+import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -30,7 +32,6 @@ import dev.store.raft.keyspace.request.Continuation;
 import dev.store.raft.keyspace.request.LockGuards;
 import dev.store.raft.keyspace.request.RangeEvaluator;
 import dev.store.raft.keyspace.request.TxnEvaluator;
-import dev.store.raft.keyspace.request.TxnRules;
 import dev.store.raft.keyspace.rows.LoggedChange;
 import dev.store.raft.keyspace.rows.MetaState;
 import dev.store.raft.keyspace.rows.RowWriter;
@@ -84,12 +85,12 @@ final class StoredView implements KeyspaceView {
         Scope scope = Scope.user(namespace);
         Continuation from = Continuation.of(scope, range);
         long revision = from == null ? range.getRevision() : from.revision();
-        return RangeEvaluator.evaluate(records(revision), scope, range, effective(revision), true);
+        return RangeEvaluator.evaluate(records(revision), scope, range, effective(revision), true, HeapScale.divisor());
     }
 
     @Override
     public TxnResult readOnlyTxn(String namespace, Txn txn) {
-        return new TxnEvaluator(new ReadOnly(Scope.user(namespace)), TxnRules.STORE).evaluate(txn);
+        return new TxnEvaluator(new ReadOnly(Scope.user(namespace)), Limits.RESULT_BYTES).evaluate(txn);
     }
 
     @Override
@@ -199,7 +200,12 @@ final class StoredView implements KeyspaceView {
         @Override
         public RangeResult range(Range range) {
             return RangeEvaluator.evaluate(
-                    records(range.getRevision()), scope, range, effective(range.getRevision()), true);
+                    records(range.getRevision()),
+                    scope,
+                    range,
+                    effective(range.getRevision()),
+                    true,
+                    HeapScale.divisor());
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.raft.keyspace.mvcc;
 
 import com.google.protobuf.ByteString;
+import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -23,7 +24,7 @@ public final class RewoundRecords implements RecordSource {
     static final int KEYS = 10_000;
 
     /** The maximum size of their values. */
-    private static final long BYTES = 16L << 20;
+    private static final long BYTES = (16L << 20) / HeapScale.divisor();
 
     private final OrderedReader reader;
     private final RecordSource newest;

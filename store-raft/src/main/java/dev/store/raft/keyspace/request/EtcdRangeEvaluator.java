@@ -13,7 +13,7 @@ import dev.store.raft.keyspace.mvcc.RecordSource;
 public final class EtcdRangeEvaluator {
     private EtcdRangeEvaluator() {}
 
-    public static RangeResult evaluate(RecordSource records, Scope scope, Range range, long revision) {
+    public static RangeResult evaluate(RecordSource records, Scope scope, Range range, long revision, int divisor) {
         KeyRange keys = Requests.range(scope, range.getKeys());
         if (range.getCountOnly()) {
             return RangeResult.newBuilder()
@@ -21,18 +21,20 @@ public final class EtcdRangeEvaluator {
                     .setRevision(revision)
                     .build();
         }
+        int maxEntries = Limits.SORTED_ENTRIES / divisor;
+        int maxBytes = TxnRules.ETCD.resultBytes(divisor);
         long wanted = range.getLimit() == 0 ? Long.MAX_VALUE : range.getLimit();
         Range bounded = range.toBuilder()
-                .setLimit(Math.min(wanted, Limits.SORTED_ENTRIES))
-                .setMaxBytes(Limits.ETCD_RESULT_BYTES)
+                .setLimit(Math.min(wanted, maxEntries))
+                .setMaxBytes(maxBytes)
                 .setWithCount(false)
                 .build();
-        RangeResult page = RangeEvaluator.evaluate(records, scope, bounded, revision, true);
+        RangeResult page = RangeEvaluator.evaluate(records, scope, bounded, revision, true, divisor);
         if (page.getMore() && page.getEntriesCount() < wanted) {
             throw new StoreException(
                     ErrorCode.RESULT_TOO_LARGE,
-                    "request_range: the result exceeds " + Limits.SORTED_ENTRIES + " keys or "
-                            + Limits.ETCD_RESULT_BYTES + " bytes, and nothing was changed;"
+                    "request_range: the result exceeds " + maxEntries + " keys or "
+                            + maxBytes + " bytes, and nothing was changed;"
                             + " set a limit, or read the range in a transaction without writes");
         }
         boolean isAllKeys = !page.getMore() && !RangeEvaluator.filters(range);

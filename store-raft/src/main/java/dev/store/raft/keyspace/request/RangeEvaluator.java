@@ -28,9 +28,14 @@ public final class RangeEvaluator {
     private final Range range;
     private final long revision;
     private final boolean countsKeys;
+    private final int maxSortedEntries;
+    private final long maxSortedBytes;
 
-    private RangeEvaluator(RecordSource records, Scope scope, Range range, long revision, boolean countsKeys) {
+    private RangeEvaluator(
+            RecordSource records, Scope scope, Range range, long revision, boolean countsKeys, int divisor) {
         this.countsKeys = countsKeys;
+        this.maxSortedEntries = Limits.SORTED_ENTRIES / divisor;
+        this.maxSortedBytes = SORTED_BYTES / divisor;
         this.records = records;
         this.scope = scope;
         this.range = range;
@@ -44,10 +49,11 @@ public final class RangeEvaluator {
      * @param revision the revision to report
      * @param countsKeys whether keys count toward the size limit for sorting; within a write, this depends on the
      *     {@link dev.store.raft.keyspace.FeatureLevel}
+     * @param divisor divides the limits for sorting; within a write, it must come from the log entry
      */
     public static RangeResult evaluate(
-            RecordSource records, Scope scope, Range range, long revision, boolean countsKeys) {
-        RangeEvaluator evaluator = new RangeEvaluator(records, scope, range, revision, countsKeys);
+            RecordSource records, Scope scope, Range range, long revision, boolean countsKeys, int divisor) {
+        RangeEvaluator evaluator = new RangeEvaluator(records, scope, range, revision, countsKeys, divisor);
         KeyRange keys = Requests.range(scope, range.getKeys());
         if (range.getCountOnly()) {
             return RangeResult.newBuilder()
@@ -154,11 +160,11 @@ public final class RangeEvaluator {
                 KeyRecord keyRecord = cursor.keyRecord();
                 bytes += countsKeys ? cursor.scopedKey().size() : 0;
                 bytes += withValues ? keyRecord.value().size() : 0;
-                if (candidates.size() == Limits.SORTED_ENTRIES || bytes > SORTED_BYTES) {
+                if (candidates.size() == maxSortedEntries || bytes > maxSortedBytes) {
                     throw new StoreException(
                             ErrorCode.RESULT_TOO_LARGE,
                             "range: more than " + candidates.size() + " entries to sort by " + range.getSortBy()
-                                    + " (expected: at most " + Limits.SORTED_ENTRIES + " entries and " + SORTED_BYTES
+                                    + " (expected: at most " + maxSortedEntries + " entries and " + maxSortedBytes
                                     + " bytes; narrow the range or sort by key)");
                 }
                 candidates.add(new Candidate(cursor.scopedKey(), withValues ? keyRecord : keyRecord.withoutValue()));

@@ -22,8 +22,8 @@ public final class TxnEvaluator {
     private final int maxResultBytes;
     private int resultBytes;
 
-    public TxnEvaluator(Effects effects, TxnRules rules) {
-        this.maxResultBytes = rules.resultBytes;
+    public TxnEvaluator(Effects effects, int maxResultBytes) {
+        this.maxResultBytes = maxResultBytes;
         this.effects = effects;
     }
 

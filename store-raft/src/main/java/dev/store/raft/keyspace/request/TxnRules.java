@@ -16,12 +16,17 @@ public enum TxnRules {
 
     final int valueBytes;
     final int depth;
-    public final int resultBytes;
+    private final int resultBytes;
 
     TxnRules(int valueBytes, int depth, int resultBytes) {
         this.valueBytes = valueBytes;
         this.depth = depth;
         this.resultBytes = resultBytes;
+    }
+
+    /** The limit on the results of a command, given a {@link FeatureLevel#heapDivisor}. Store's own limit fits every heap. */
+    public int resultBytes(int divisor) {
+        return Math.max(Limits.RESULT_BYTES, resultBytes / divisor);
     }
 
     /**

@@ -17,6 +17,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.RangeResult;
+import dev.store.api.v1.SortTarget;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.keyspace.FeatureLevel;
@@ -62,10 +63,7 @@ class TxnRulesTest {
 
     @Test
     void aRangeOrDeletionBeyondTheResultLimitFailsAndChangesNothing() {
-        ByteString value = ByteString.copyFrom(new byte[Limits.VALUE_BYTES]);
-        for (int i = 0; i < Limits.ETCD_RESULT_BYTES / Limits.VALUE_BYTES; i++) {
-            store.apply(command(Put.newBuilder().setKey(bytes("k" + i)).setValue(value)));
-        }
+        putMebibytes(Limits.ETCD_RESULT_BYTES / Limits.VALUE_BYTES);
         Command read = txn(Txn.newBuilder().addThen(putOp("new", "")).addThen(rangeOp(prefix("k"))));
         Command delete = Command.newBuilder()
                 .setDelete(Delete.newBuilder().setKeys(prefix("k")).setReturnPrevious(true))
@@ -75,6 +73,45 @@ class TxnRulesTest {
         assertThat(store.apply(etcd(delete)).getFailure().getCode()).isEqualTo("RESULT_TOO_LARGE");
         assertThat(store.get("new")).isEmpty();
         assertThat(store.get("k0")).isPresent();
+    }
+
+    @Test
+    void theSmallHeapOfALeaderLowersTheLimitsFromItsFeatureLevel() {
+        putMebibytes(9);
+        Txn.Builder rewrite = Txn.newBuilder();
+        for (int i = 0; i < 6; i++) {
+            rewrite.addThen(TxnOp.newBuilder()
+                    .setPut(Put.newBuilder().setKey(bytes("k" + i)).setKeepValue(true)));
+        }
+        Command[] commands = {
+            txn(rewrite),
+            txn(Txn.newBuilder()
+                    .addThen(TxnOp.newBuilder().setRange(range(prefix("k")).setSortBy(SortTarget.SORT_TARGET_VALUE)))),
+            etcd(txn(Txn.newBuilder().addThen(putOp("new", "")).addThen(rangeOp(prefix("k"))))),
+            etcd(Command.newBuilder()
+                    .setDelete(Delete.newBuilder().setKeys(prefix("k")).setReturnPrevious(true))
+                    .build())
+        };
+        long revision = store.keyspace.revision();
+        store.heapDivisor = 8;
+        store.level = FeatureLevel.CLEANUP;
+
+        assertThat(store.applyAll(commands))
+                .extracting(result -> result.getFailure().getCode())
+                .containsExactly("TOO_LARGE", "RESULT_TOO_LARGE", "RESULT_TOO_LARGE", "RESULT_TOO_LARGE");
+        assertThat(store.keyspace.revision()).isEqualTo(revision);
+
+        store.level = FeatureLevel.ZOOKEEPER;
+        assertThat(store.applyAll(commands))
+                .extracting(result -> result.getFailure().getCode())
+                .containsOnly("");
+    }
+
+    private void putMebibytes(int count) {
+        ByteString value = ByteString.copyFrom(new byte[Limits.VALUE_BYTES]);
+        for (int i = 0; i < count; i++) {
+            store.apply(command(Put.newBuilder().setKey(bytes("k" + i)).setValue(value)));
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.store.server.process.node;
 
+import dev.store.raft.HeapScale;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaException;
@@ -113,7 +114,7 @@ public final class RatisStarter implements ReplicaStarter {
                             background,
                             failure -> fatal.fatal("cannot delete compacted history from " + directory, failure),
                             entries),
-                    Runtime.getRuntime().maxMemory() / 8);
+                    HeapScale.cacheBytes());
         } catch (RuntimeException e) {
             // A repair opens a new database under the same name in this process.
             store.close();

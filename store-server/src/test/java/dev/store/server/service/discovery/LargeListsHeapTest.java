@@ -1,17 +1,22 @@
 package dev.store.server.service.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
 import dev.store.server.compat.etcd.v3.KVGrpc;
 import dev.store.server.compat.etcd.v3.PutRequest;
 import dev.store.server.compat.etcd.v3.RangeRequest;
+import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -44,6 +49,7 @@ class LargeListsHeapTest {
     private static final int CLIENTS = 3;
     private static final String RESOLVE = "/api/v1/discovery/resolve";
     private static final String RANGES = "ranges";
+    private static final String RESULTS = "results";
     private static final List<String> LISTS = List.of(
             "/eureka/apps",
             "/eureka/apps?xml",
@@ -75,6 +81,12 @@ class LargeListsHeapTest {
                 .contains(RANGES);
     }
 
+    @Test
+    void noResultOfAWriteAndNoPageExhaustsTheHeap(@TempDir Path directory) throws IOException, InterruptedException {
+        assertThat(SmallHeap.run(128, LargeListsHeapTest.class, directory, "large", RESULTS))
+                .contains("config/list");
+    }
+
     /** The arguments are a directory, the shape of the instances, and optionally the paths to read. */
     public static void main(String[] args) throws Exception {
         try (TestCluster cluster = TestCluster.start(Path.of(args[0]), 1, Map.of())) {
@@ -89,6 +101,8 @@ class LargeListsHeapTest {
             for (String path : args.length > 2 ? List.of(args).subList(2, args.length) : LISTS) {
                 if (path.equals(RANGES)) {
                     readRanges(http, cluster.node(0));
+                } else if (path.equals(RESULTS)) {
+                    requestResults(http, cluster.node(0));
                 } else {
                     read(http, cluster.node(0), path);
                 }
@@ -126,6 +140,55 @@ class LargeListsHeapTest {
                                 .toList());
             }
         }
+    }
+
+    /** Fills the caches, and then asks for 30 MB in writes, and for many full pages at once. */
+    private static void requestResults(HttpClient http, TestCluster.Node node) {
+        var etcd = KVGrpc.newBlockingStub(node.channel());
+        ByteString from = ByteString.copyFromUtf8("k");
+        ByteString to = ByteString.copyFromUtf8("l");
+        for (int i = 0; i < 32; i++) {
+            ByteString value = ByteString.copyFromUtf8(i + "x".repeat(950_000));
+            etcd.put(PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("k" + i))
+                    .setValue(value)
+                    .build());
+            var publication = ConfigPublishRequest.newBuilder();
+            publication
+                    .addDraftsBuilder()
+                    .setContent(value)
+                    .getKeyBuilder()
+                    .setGroup("g")
+                    .setName("e" + i);
+            ConfigGrpc.newBlockingStub(node.channel()).publish(publication.build());
+        }
+        var deletion =
+                DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(to).setPrevKv(true);
+        var txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(to);
+        txn.addSuccessBuilder().getRequestRangeBuilder().setKey(from).setRangeEnd(to);
+
+        assertThatThrownBy(() -> etcd.deleteRange(deletion.build())).hasMessageContaining("nothing was deleted");
+        assertThatThrownBy(() -> etcd.txn(txn.build())).hasMessageContaining("nothing was changed");
+        assertThat(post(http, node, "/v3/kv/deleterange", "{\"key\":\"aw==\",\"range_end\":\"bA==\",\"prev_kv\":true}"))
+                .containsOnly(429);
+        assertThat(post(http, node, "/api/v1/config/list", "{\"with_content\":true}"))
+                .contains(200)
+                .isSubsetOf(200, 429);
+    }
+
+    private static List<Integer> post(HttpClient http, TestCluster.Node node, String path, String json) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.clientEndpoint() + path))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(json))
+                .build();
+        var responses = Stream.generate(() -> http.sendAsync(request, BodyHandlers.discarding()))
+                .limit(10L * CLIENTS)
+                .toList();
+        List<Integer> statuses =
+                responses.stream().map(response -> response.join().statusCode()).toList();
+        System.out.println(path + ": " + statuses);
+        return statuses;
     }
 
     private static void read(HttpClient http, TestCluster.Node node, String path) {

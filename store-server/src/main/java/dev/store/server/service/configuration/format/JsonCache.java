@@ -7,6 +7,7 @@ import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
+import dev.store.raft.HeapScale;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class JsonCache {
-    private static final long HELD_BYTES = 16L << 20;
+    private static final long HELD_BYTES = (16L << 20) / HeapScale.divisor();
 
     /** The cache key. The checksum identifies the content, regardless of entry and version. */
     private record Key(ConfigType type, ByteString checksum, boolean documents) {}

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.Put;
+import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
@@ -36,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigView implements RecordView {
     /** The limit on cached content, in bytes. */
-    private static final long MAX_CACHED_BYTES =
-            Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final long MAX_CACHED_BYTES = Math.min(256L << 20, HeapScale.cacheBytes());
 
     private static final Set<RecordKind> KINDS = Set.of(
             RecordKind.CONFIG,
