@@ -9,6 +9,7 @@ import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.discovery.ServiceQuery;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -82,7 +83,10 @@ final class CrashLoop {
     /** Picks often enough to reach every instance that the balancer uses. */
     private static String pickAll(ServiceBalancer balancer) {
         StringBuilder addresses = new StringBuilder();
-        for (int left = 20 * balancer.state().instances().size(); left > 0; left--) {
+        for (int left = 20
+                        * Objects.requireNonNull(balancer.state()).instances().size();
+                left > 0;
+                left--) {
             ServiceBalancer.Pick pick = balancer.pick();
             addresses.append(pick.instance().address()).append(' ');
             pick.succeeded();

@@ -18,6 +18,7 @@ import dev.store.api.locks.HeldLock;
 import dev.store.harness.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +104,7 @@ final class StoreActivities {
                         .join();
                 ServiceBalancer balancer = store.services().balancer(service, BalancerOptions.DEFAULT)) {
             await(balancer.ready());
-            Await.until(Clients.TIMEOUT, "an instance of " + service, () -> !balancer.state()
+            Await.until(Clients.TIMEOUT, "an instance of " + service, () -> !Objects.requireNonNull(balancer.state())
                     .instances()
                     .isEmpty());
             balancer.pick().succeeded();
