@@ -42,7 +42,7 @@ public final class CrashLoop {
         }
     }
 
-    /** Adds the instances that died within their first TTL, if as many have registered since as were running with them. */
+    /** Adds the instances that died within their first TTL, and were replaced by about the time that they expired. */
     private void addRestarted(List<LiveInstance> young, Timeline registrations) {
         Timeline running = new Timeline(
                 young.stream()
@@ -52,9 +52,10 @@ public final class CrashLoop {
                 LongStream.empty());
         for (LiveInstance live : young) {
             Failure failure = failureOf(live);
-            if (failure.crashRecorded()
-                    || (isEarly(failure)
-                            && registrations.startedAfter(failure.endMs()) >= running.at(failure.endMs()))) {
+            int successors = registrations.startedBy(failure.noticedMs() + 2 * Failure.TOGETHER_MS)
+                    - registrations.startedBy(failure.endMs());
+            int replicas = Math.max(running.at(failure.startMs() + failure.togetherMs()), running.at(failure.endMs()));
+            if (failure.crashRecorded() || (isEarly(failure) && successors >= replicas)) {
                 crashed.add(live);
             }
         }

@@ -28,10 +28,6 @@ final class Timeline {
         return starts.before(ms + 1);
     }
 
-    int startedAfter(long ms) {
-        return starts.sorted.length - startedBy(ms);
-    }
-
     int endedBy(long ms) {
         return ends.before(ms + 1);
     }

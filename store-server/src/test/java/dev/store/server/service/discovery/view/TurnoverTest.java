@@ -66,6 +66,17 @@ class TurnoverTest {
     }
 
     @Test
+    void aMuchLaterCrashLoopDoesNotExplainAnEarlyMassFailure() {
+        service.add("left", 1, 0, 0, FOREVER).add("new", 1, 20, 0, FOREVER).add("loop", 50, 120, 2, 0);
+        for (int i = 0; i < 9; i++) {
+            service.add("real" + i, 1, i / 3, 0, 10 + i / 2);
+        }
+
+        assertThat(service.runUntil(119).covered()).hasSize(9);
+        assertThat(service.runUntil(400).covered()).hasSize(9).doesNotContain("loop");
+    }
+
+    @Test
     void aLoopThatBeginsDuringLeaderChangesIsRecognizedByItsLaterCrashes() {
         service.add("real", 2, 0, 0, FOREVER).add("loop", 100, 60, 1, 0).withoutLeader(60, 110);
 
