@@ -112,7 +112,7 @@ public final class ErrorReporter {
             case PERMISSION_DENIED ->
                 "`store whoami` shows your identity and permissions. To switch users, run `store login USER`.";
             case APPROVAL_REQUIRED ->
-                "Repeat the command with --request. In an emergency, --override REASON skips the approval.";
+                "Repeat the command with --request, if it has that flag. In an emergency, --override REASON skips the approval.";
             case PROVIDER_UNAVAILABLE -> "Retry later. If it persists, tell the operator of the cluster.";
             case LAST_ADMINISTRATOR ->
                 "First assign the role administrator to a user with a password, using `store user grant`.";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record StorageUsage(long keys, long bytes) {
     static final StorageUsage NONE = new StorageUsage(0, 0);
 
-    /** The usage of one key; zero if it does not exist. That of a deleted entry is negative, and cancels that of its versions. */
+    /** The usage of one key; zero if it does not exist. That of a deleted entry is negative, and cancels that of its records. */
     static StorageUsage of(ByteString scopedKey, @Nullable KeyRecord present) {
         ByteString key = ScopedKey.key(scopedKey);
         byte kind = ScopedKey.area(scopedKey) == ScopedKey.RECORD_AREA ? key.byteAt(0) : 0;
@@ -27,7 +27,9 @@ record StorageUsage(long keys, long bytes) {
         }
         if (kind == RecordKind.CONFIG_DELETED.letter()) {
             DeletedConfigRecord deleted = ConfigHeads.parseArchived(present.value());
-            return new StorageUsage(-deleted.getVersions(), -deleted.getBytes());
+            return new StorageUsage(
+                    -deleted.getVersions() - deleted.getAttachments(),
+                    -deleted.getBytes() - deleted.getAttachmentBytes());
         }
         return new StorageUsage(1, key.size() + (long) present.value().size());
     }

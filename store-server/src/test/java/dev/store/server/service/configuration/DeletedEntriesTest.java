@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
@@ -64,6 +65,26 @@ class DeletedEntriesTest extends OneNode {
     void prepare() {
         node = node();
         namespace = "n" + Integer.toHexString(name().hashCode());
+    }
+
+    @Test
+    void theOwnSchemaAndRetentionOfADeletedEntryUseNoQuota() {
+        quota(Quota.newBuilder().setKeys(6));
+        for (int i = 0; i < 8; i++) {
+            publish("g/e" + i);
+            retain("e" + i, 5, 0);
+            delete("g/e" + i);
+            schema("e" + i);
+        }
+        assertThat(used()).containsExactly(0L, 0L);
+
+        config(node)
+                .deleteSchema(ConfigDeleteSchemaRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setGroup("g")
+                        .setName("e0")
+                        .build());
+        assertThat(used()).containsExactly(0L, 0L);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnOp;
@@ -34,10 +35,9 @@ final class EntryArchiver {
     static CompletableFuture<CommandResult> after(Records records, Command write, CommandResult result) {
         Caller job = DeletedEntries.JOB.in(write.getNamespace());
         List<EntryName> deleted = write.getTxn().getThenList().stream()
-                .map(TxnOp::getPut)
-                .filter(put -> put.getKey().startsWith(RecordKey.of(RecordKind.CONFIG))
-                        && ConfigHeads.parse(put.getValue()).getExpires())
-                .map(put -> EntryName.of(job.namespace(), put.getKey()))
+                .filter(EntryArchiver::affectsArchive)
+                .map(op -> EntryName.of(job.namespace(), key(op)))
+                .distinct()
                 .toList();
         if (deleted.isEmpty() || !result.getTxn().getSucceeded()) {
             return CompletableFuture.completedFuture(result);
@@ -49,7 +49,9 @@ final class EntryArchiver {
         return CompletableFuture.completedFuture(applied)
                 .thenCompose(options ->
                         records.reads().large(options, view -> plan(job, new ConfigKeyspaceReader(view), deleted)))
-                .thenCompose(records::commitAndAwaitViews)
+                .thenCompose(archiving -> archiving.getTxn().getThenCount() == 0
+                        ? CompletableFuture.completedFuture(result)
+                        : records.commitAndAwaitViews(archiving))
                 .handle((archived, failure) -> {
                     if (failure != null) {
                         LOG.debug("could not archive deleted entries: {}", failure.toString());
@@ -59,11 +61,23 @@ final class EntryArchiver {
                 .completeOnTimeout(result, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    private static boolean affectsArchive(TxnOp op) {
+        return key(op).startsWith(RecordKey.of(RecordKind.CONFIG))
+                ? ConfigHeads.parse(op.getPut().getValue()).getExpires()
+                : DeletedEntries.ATTACHMENTS.stream().map(RecordKey::of).anyMatch(key(op)::startsWith);
+    }
+
+    private static ByteString key(TxnOp op) {
+        return op.hasPut() ? op.getPut().getKey() : op.getDelete().getKeys().getKey();
+    }
+
     private static Command plan(Caller job, ConfigKeyspaceReader stored, List<EntryName> deleted) {
         RecordCommand command = RecordCommand.by(job);
         for (EntryName name : deleted) {
             stored.head(name)
-                    .filter(head -> !head.isLive() && head.archived() == null)
+                    // Below feature level 11, no deletion expires and nothing may be archived.
+                    .filter(head -> head.archived() != null || head.record().getExpires())
+                    .filter(head -> DeletedEntries.needsArchiving(stored, head))
                     .ifPresent(head -> DeletedEntries.archive(command, stored, head, 0));
         }
         return command.build();

@@ -79,7 +79,7 @@ final class EntryRetention {
             // Rewriting a live head record would make the entry's change requests stale.
             head.requireUnchanged(command).deleteBetween(name.versionKey(0), name.versionKey(firstKept));
         }
-        if (!head.isLive() && (archived == null || surplus > 0)) {
+        if (DeletedEntries.needsArchiving(stored, head) || (archived != null && surplus > 0)) {
             DeletedEntries.archive(command, stored, head, firstKept);
         }
     }
@@ -98,7 +98,7 @@ final class EntryRetention {
         return old
                 || (budget.isLimited()
                         && !rules.covers(head.name().group())
-                        && !budget.keeps(head.revision(), archived.getBytes()));
+                        && !budget.keeps(head.revision(), archived.getBytes() + archived.getAttachmentBytes()));
     }
 
     private long firstKept(StoredHead head, ConfigPolicyRecord policy) {

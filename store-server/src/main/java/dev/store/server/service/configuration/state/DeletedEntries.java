@@ -6,13 +6,14 @@ import dev.store.raft.v1.DeletedConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
 import dev.store.server.service.configuration.request.EntryName;
+import java.util.List;
 
 /**
  * Plans the steps that follow the deletion of an entry, from feature level 11.
  *
  * <ol>
  *   <li><b>Archiving</b> moves the head record to a kind of its own, which lists, searches and a start do not read. It also takes
- *       the versions out of the namespace's usage. It is a separate transaction, so that it works alike for a deletion, an aborted
+ *       its records out of the namespace's usage. It is a separate transaction, so that it works alike for a deletion, an aborted
  *       first canary release, and entries that an older version of Store has deleted.
  *   <li><b>Purging</b> removes the head record, the versions and the entry's own retention policy.
  * </ol>
@@ -20,6 +21,9 @@ import dev.store.server.service.configuration.request.EntryName;
 public final class DeletedEntries {
     /** The caller that archives entries and applies the retention. */
     public static final Caller JOB = Caller.job("retention");
+
+    /** The records that can belong to an entry besides its versions. */
+    public static final List<RecordKind> ATTACHMENTS = List.of(RecordKind.CONFIG_SCHEMA, RecordKind.CONFIG_POLICY);
 
     private DeletedEntries() {}
 
@@ -36,7 +40,7 @@ public final class DeletedEntries {
 
     /** The archived record of an entry, with the totals of its versions from {@code firstKept} on. */
     public static DeletedConfigRecord summarize(ConfigKeyspaceReader stored, StoredHead head, long firstKept) {
-        DeletedConfigRecord.Builder totals = DeletedConfigRecord.newBuilder()
+        DeletedConfigRecord.Builder totals = attachments(stored, head.name())
                 .setHead(head.record().toBuilder().setFirstKept(firstKept))
                 .setHeadRevision(head.revision());
         int keyBytes = head.name().versionKey(0).size();
@@ -46,6 +50,28 @@ public final class DeletedEntries {
             return true;
         });
         return totals.build();
+    }
+
+    /** Whether a deleted entry is not archived yet, or its own schema or retention policy has changed since. */
+    public static boolean needsArchiving(ConfigKeyspaceReader stored, StoredHead head) {
+        DeletedConfigRecord archived = head.archived();
+        if (archived == null) {
+            return !head.isLive();
+        }
+        DeletedConfigRecord.Builder now = attachments(stored, head.name());
+        return now.getAttachments() != archived.getAttachments()
+                || now.getAttachmentBytes() != archived.getAttachmentBytes();
+    }
+
+    private static DeletedConfigRecord.Builder attachments(ConfigKeyspaceReader stored, EntryName name) {
+        DeletedConfigRecord.Builder totals = DeletedConfigRecord.newBuilder();
+        for (RecordKind kind : ATTACHMENTS) {
+            stored.row(name, name.key(kind)).ifPresent(row -> totals.setAttachments(totals.getAttachments() + 1)
+                    .setAttachmentBytes(totals.getAttachmentBytes()
+                            + name.key(kind).size()
+                            + row.value().size()));
+        }
+        return totals;
     }
 
     /** Deletes an entry's versions, retention policy and head record, in this order. The caller must write the floors. */
