@@ -22,7 +22,7 @@ public final class HeapScale {
         return (int) Math.max(1, Math.min(MAX_FACTOR, heaps));
     }
 
-    /** By how much this heap divides buffers and the sizes of requests; 1 for the default heap and larger ones. */
+    /** By how much this heap divides buffers and caches; 1 for the default heap and larger ones. */
     public static int divisor() {
         return DIVISOR;
     }
@@ -37,6 +37,11 @@ public final class HeapScale {
             return 2;
         }
         return mebibytes >= 168 ? 4 : 8;
+    }
+
+    /** By how much this heap divides the limits of large requests. Half the default heap has always served them in full. */
+    public static int limitDivisor() {
+        return DIVISOR <= 2 ? 1 : DIVISOR;
     }
 
     /** The size of each of the two large caches, of records and of configuration contents. */

@@ -63,8 +63,8 @@ final class FeatureLevelNegotiator {
         if (level >= FeatureLevel.FLEET) {
             entry.setHeapFactor(HeapScale.factor());
         }
-        if (level >= FeatureLevel.CLEANUP && HeapScale.divisor() > 1) {
-            entry.setHeapDivisor(HeapScale.divisor());
+        if (level >= FeatureLevel.CLEANUP && HeapScale.limitDivisor() > 1) {
+            entry.setHeapDivisor(HeapScale.limitDivisor());
         }
     }
 

@@ -55,7 +55,7 @@ final class BatchApplier {
     private final RowWriter row = new RowWriter(512);
 
     private final StagedRecords records;
-    private final PreviousValues previousValues = new PreviousValues();
+    private final PreviousValues previousValues;
     private final EntryBudget budget;
     private final StagedAttachments attachments;
     private final LeaseCommands leaseCommands;
@@ -103,6 +103,7 @@ final class BatchApplier {
         this.leaseCommands = new LeaseCommands(this, leases, batch);
         this.position = before.applied();
         this.stamp = stamp;
+        this.previousValues = new PreviousValues(stamp.heapDivisor);
         this.heapFactor = stamp.heapFactor;
         this.budget = new EntryBudget(stamp.featureLevel);
         this.wallTimeMs = before.wallTimeMs();

@@ -64,7 +64,7 @@ final class Changes extends RevisionEvents.Packed {
         }
         KeyRecord held = null;
         if (previous != null) {
-            // AccessState needs the previous value on every member, whatever its heap.
+            // AccessState needs the previous value even if the limit is reached.
             held = AccessState.isAccessRecord(key) ? previous : values.held(previous);
             whole &= held.value().size() == previous.value().size();
         }

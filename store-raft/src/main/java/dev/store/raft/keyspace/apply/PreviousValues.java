@@ -1,6 +1,5 @@
 package dev.store.raft.keyspace.apply;
 
-import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
 
 /**
@@ -10,13 +9,18 @@ import dev.store.raft.keyspace.KeyRecord;
  */
 final class PreviousValues {
     /** The limit for all commands of an entry together. */
-    static final long MAX_BYTES = (16L << 20) / HeapScale.divisor();
+    static final long MAX_BYTES = 16L << 20;
 
+    private final long maxBytes;
     private long bytes;
+
+    PreviousValues(int heapDivisor) {
+        this.maxBytes = MAX_BYTES / heapDivisor;
+    }
 
     /** Returns the record if its value is within the limit, and otherwise a copy without the value. */
     KeyRecord held(KeyRecord previous) {
-        if (bytes + previous.value().size() > MAX_BYTES) {
+        if (bytes + previous.value().size() > maxBytes) {
             return previous.withoutValue();
         }
         bytes += previous.value().size();

@@ -85,7 +85,8 @@ final class StoredView implements KeyspaceView {
         Scope scope = Scope.user(namespace);
         Continuation from = Continuation.of(scope, range);
         long revision = from == null ? range.getRevision() : from.revision();
-        return RangeEvaluator.evaluate(records(revision), scope, range, effective(revision), true, HeapScale.divisor());
+        return RangeEvaluator.evaluate(
+                records(revision), scope, range, effective(revision), true, HeapScale.limitDivisor());
     }
 
     @Override
@@ -205,7 +206,7 @@ final class StoredView implements KeyspaceView {
                     range,
                     effective(range.getRevision()),
                     true,
-                    HeapScale.divisor());
+                    HeapScale.limitDivisor());
         }
     }
 }

@@ -16,7 +16,7 @@ class PreviousValuesTest {
     @Test
     void aDeletedTokenKeepsItsValueBeyondTheLimit() {
         ByteString records = Scope.records(ScopedKey.DEFAULT_NAMESPACE).prefix();
-        Changes changes = new Changes(2, 0, "", new PreviousValues(), new EntryBudget(FeatureLevel.NEWEST), 1);
+        Changes changes = new Changes(2, 0, "", new PreviousValues(1), new EntryBudget(FeatureLevel.NEWEST), 1);
 
         changes.add(ByteString.copyFromUtf8("large"), null, ofSize((int) PreviousValues.MAX_BYTES));
         changes.add(ByteString.copyFromUtf8("small"), null, ofSize(40));

@@ -2,6 +2,7 @@ package dev.store.server.service.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.SmallHeap;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -7,6 +7,7 @@ import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.server.testing.SmallHeap;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.URI;

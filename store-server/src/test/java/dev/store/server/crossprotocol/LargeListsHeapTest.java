@@ -1,4 +1,4 @@
-package dev.store.server.service.discovery;
+package dev.store.server.crossprotocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +17,8 @@ import dev.store.server.compat.etcd.v3.KVGrpc;
 import dev.store.server.compat.etcd.v3.PutRequest;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.TxnRequest;
+import dev.store.server.service.discovery.DiscoveryCalls;
+import dev.store.server.testing.SmallHeap;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.URI;

@@ -1,4 +1,4 @@
-package dev.store.server.service.discovery;
+package dev.store.server.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Runs a test program in a JVM of its own, which exits if its heap is exhausted. */
-final class SmallHeap {
+public final class SmallHeap {
     private SmallHeap() {}
 
     /** Returns the output of the program, which must succeed. */
-    static String run(int mebibytes, Class<?> main, Object... arguments) throws IOException, InterruptedException {
+    public static String run(int mebibytes, Class<?> main, Object... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + mebibytes + "m",
