@@ -14,11 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a small heap under writes that each take a log entry. A continuous backup makes the node keep the most log. */
 @Tag("long")
 class SingleWritesIT {
-    private static final int WRITES = 2_000_000;
+    /** The index of this many entries alone would exceed the limit below. {@code bin/bench all single-writes} makes two million. */
+    private static final int WRITES = Integer.getInteger("store.writes", 300_000);
 
     @Test
     @Timeout(7_200)
-    void aHeapOf128MebibytesSurvivesTwoMillionSingleWrites(@TempDir Path backup) {
+    void aHeapOf128MebibytesSurvivesSingleWrites(@TempDir Path backup) {
         Path home = Path.of("..").toAbsolutePath().normalize();
         try (LocalCluster node = LocalCluster.start(home, 1, "-Xmx128m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError")) {
             node.restartWith(Map.of("backup.target", backup.toString()));
