@@ -138,6 +138,8 @@ class ContinuousBackupTest {
             TestCluster.Node node = cluster.leader();
             write(client, 1, 1).join();
             awaitWindow(window -> true);
+            write(client, 1, 1).join();
+            awaitWindow(window -> window.toRevision() == 2);
             duringOutage(
                     node,
                     () -> TestCluster.await("the purge of the log", () -> {
