@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the items of every map, collection and array that Store's objects hold, so that a test need not know where a leak can be. */
 final class CollectionSizes {
@@ -81,7 +82,7 @@ final class CollectionSizes {
         }
     }
 
-    private void add(String field, Object value) {
+    private void add(String field, @Nullable Object value) {
         if (value != null && !skipped.contains(field) && seen.add(value)) {
             pending.add(new Held(field, value));
         }

@@ -37,6 +37,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,13 +52,23 @@ class YearOfTurnoverTest {
     private static final Set<String> CACHES =
             Set.of("RecentRevisions.ring", "Mailbox.messages", "RecentHashes.recent", "ServiceHistory.versions");
 
+    private TestCluster cluster;
     private TestCluster.Node node;
 
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        cluster = TestCluster.start(directory, 1, Map.of("history.check-interval", "100ms"));
+        node = cluster.node(0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
     @Test
-    void recordsViewsAndBudgetsReturnToTheirStartingSize(@TempDir Path directory) throws IOException {
-        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of("history.check-interval", "100ms"));
-                StoreClient client = cluster.node(0).connect()) {
-            node = cluster.node(0);
+    void recordsViewsAndBudgetsReturnToTheirStartingSize() {
+        try (StoreClient client = node.connect()) {
             // The built-in znodes count as soon as the loaded views have been measured.
             awaitValue("the first budgets in use", Set.of("znodes"), () -> budgetsInUse()
                     .keySet());
