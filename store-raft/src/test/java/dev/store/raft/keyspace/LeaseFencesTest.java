@@ -23,6 +23,17 @@ class LeaseFencesTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
 
     @Test
+    void aSmallHeapAcceptsOnlyLeasesThatItCanEnd() {
+        test.level = FeatureLevel.CLEANUP;
+        test.heapDivisor = 8;
+        test.apply(Commands.grant(7, 5_000));
+        for (int i = 0; i < 600; i++) {
+            test.apply(Commands.put("k".repeat(4_000) + i, "", 7));
+        }
+        assertThat(test.apply(Commands.revoke(7)).getRevokeLease().getDeleted()).isBetween(500L, 530L);
+    }
+
+    @Test
     void anExpiryOrCheckpointMadeInAnotherTermDoesNothing() {
         test.apply(Commands.grant(7, 5_000));
         test.leaseTimeMs = 100_000;

@@ -100,12 +100,12 @@ final class BatchApplier {
         this.batch = batch;
         this.records = new StagedRecords(newest);
         this.attachments = new StagedAttachments(reader, batch);
-        this.leaseCommands = new LeaseCommands(this, leases, batch);
         this.position = before.applied();
         this.stamp = stamp;
         this.previousValues = new PreviousValues(stamp.heapDivisor);
         this.heapFactor = stamp.heapFactor;
-        this.budget = new EntryBudget(stamp.featureLevel);
+        this.budget = new EntryBudget(stamp.featureLevel, stamp.heapDivisor);
+        this.leaseCommands = new LeaseCommands(this, leases, batch, budget);
         this.wallTimeMs = before.wallTimeMs();
         this.leaseTimeMs = before.leaseTimeMs();
         this.revision = before.revision();
@@ -255,6 +255,9 @@ final class BatchApplier {
             }
             budget.spendResult(resultBytes(result), divisor);
             budget.require(leaseCommands.attachedKeys(command.getRevokesList()), 0);
+            if (command.getRevokesCount() > 0) {
+                budget.requireRoomToRevoke();
+            }
             if (scope.area() == ScopedKey.RECORD_AREA) {
                 access.requireAdministrator(mutation.changes(), command, stamp.featureLevel);
             }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread appends to the list while the command is applied. It does not change afterwards.
  */
 final class Changes extends RevisionEvents.Packed {
+    private static final int PACKED_KEY_BYTES = 1024;
+
     private final long revision;
     private final long atMs;
     private final String by;
@@ -58,8 +60,13 @@ final class Changes extends RevisionEvents.Packed {
         bytes += current == null ? 0 : 3L * current.value().size();
         budget.require(changes.size() + 1, bytes, divisor);
         if (current == null && previous != null && ++deletions > HistoryReader.ORDERED_CHANGES) {
-            changes.add(LoggedChange.encodeRecord(new RowWriter(64 + key.size()).bytes(key), previous.withoutValue())
-                    .done());
+            // The caller may hold a long key too, so a packed copy would cost more than it saves.
+            changes.add(
+                    key.size() > PACKED_KEY_BYTES
+                            ? new KeyEvent(key, revision, null, previous.withoutValue(), atMs, by)
+                            : LoggedChange.encodeRecord(
+                                            new RowWriter(64 + key.size()).bytes(key), previous.withoutValue())
+                                    .done());
             return;
         }
         KeyRecord held = null;

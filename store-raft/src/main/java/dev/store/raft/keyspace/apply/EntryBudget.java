@@ -31,12 +31,26 @@ public final class EntryBudget {
     /** The maximum number of leases with the default heap. Every member holds all of them in memory. */
     static final int LEASES = Limits.LEASES;
 
+    /** The end of a lease must not fail for its size, and takes about three times as much memory as its keys. */
+    private static final long LEASE_BYTES = 16L << 20;
+
     private final boolean bounded;
+    private final boolean boundsLeases;
+    private final int heapDivisor;
+    /** The size of the keys of ended leases, some of which are not charged as changes. */
+    private long revokedBytes;
+
     private long changes;
     private long bytes;
     private long resultBytes;
 
     public EntryBudget(int featureLevel) {
+        this(featureLevel, 1);
+    }
+
+    EntryBudget(int featureLevel, int heapDivisor) {
+        this.boundsLeases = featureLevel >= FeatureLevel.CLEANUP;
+        this.heapDivisor = heapDivisor;
         this.bounded = featureLevel >= FeatureLevel.BOUNDED;
     }
 
@@ -64,6 +78,28 @@ public final class EntryBudget {
                             + " (expected: at most that at once; nothing was changed; go on in parts)");
         }
         throw overloaded();
+    }
+
+    /** Fails if a small heap could not end a lease with this many keys of this length. Their real total is at most four times the limit. */
+    void requireLeaseFits(long leaseId, int keys, int keyBytes) {
+        long max = LEASE_BYTES / heapDivisor / keyBytes;
+        if (heapDivisor > 1 && keys > max) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "lease_id: " + leaseId + " would have " + keys + " keys (expected: at most " + max
+                            + " of this length with the leader's heap)");
+        }
+    }
+
+    /** Fails if the end of a lease must wait for the next entry. The first command of an entry always has room. */
+    void requireRoomToRevoke() {
+        if (boundsLeases && Math.max(bytes, revokedBytes) > LEASE_BYTES / heapDivisor) {
+            throw overloaded();
+        }
+    }
+
+    void spendRevoked(int keyBytes) {
+        revokedBytes += keyBytes;
     }
 
     /** Charges a command's changes to the budget. */

@@ -33,11 +33,13 @@ final class LeaseCommands {
     private final BatchApplier batch;
     private final LeaseTable leases;
     private final WriteBatchBuffer writeBatch;
+    private final EntryBudget budget;
     private final Set<Long> changed = new TreeSet<>();
     private final Set<Long> removed = new TreeSet<>();
     private int epochsGiven;
 
-    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer writeBatch) {
+    LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer writeBatch, EntryBudget budget) {
+        this.budget = budget;
         this.batch = batch;
         this.leases = leases;
         this.writeBatch = writeBatch;
@@ -141,6 +143,7 @@ final class LeaseCommands {
     }
 
     private RevokeLeaseResult revoke(LeaseState lease, String principal) {
+        budget.requireRoomToRevoke();
         return revoke(lease, batch.mutation(Scope.records(lease.namespace()), principal));
     }
 
@@ -150,6 +153,7 @@ final class LeaseCommands {
         for (ByteString key : batch.attachedKeys(lease)) {
             if (mutation.removeFrom(lease.id(), key)) {
                 deleted.add(key);
+                budget.spendRevoked(key.size());
             }
         }
         StagedTree.updateParents(deleted, mutation.records(), Scope.records(lease.namespace()), mutation);

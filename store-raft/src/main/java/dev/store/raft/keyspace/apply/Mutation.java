@@ -44,6 +44,7 @@ final class Mutation implements TxnEvaluator.Effects {
     private final TxnRules rules;
     private final StagedRecords records;
     private final LeaseTable leases;
+    private final EntryBudget budget;
     private final Stamp stamp;
     private final Changes changes;
     private final boolean bounded;
@@ -76,6 +77,7 @@ final class Mutation implements TxnEvaluator.Effects {
         this.rules = rules;
         this.records = new StagedRecords(base);
         this.leases = leases;
+        this.budget = budget;
         this.stamp = stamp;
         this.changes = new Changes(stamp.revision, stamp.atMs, stamp.by, values, budget, stamp.divisor);
         this.bounded = budget.isBounded();
@@ -128,7 +130,7 @@ final class Mutation implements TxnEvaluator.Effects {
         ByteString value = previous != null && put.getKeepValue() ? previous.value() : put.getValue();
         long lease = previous != null && put.getKeepLease() ? previous.leaseId() : put.getLeaseId();
         if (lease != 0 && (previous == null || previous.leaseId() != lease)) {
-            attach(lease);
+            attach(lease, key);
         }
         if (previous != null && previous.leaseId() != 0 && previous.leaseId() != lease) {
             attached.merge(previous.leaseId(), -1, Integer::sum);
@@ -244,7 +246,7 @@ final class Mutation implements TxnEvaluator.Effects {
         return lease;
     }
 
-    private void attach(long leaseId) {
+    private void attach(long leaseId, ByteString scopedKey) {
         LeaseState lease = existingLease(leaseId);
         int count = attached.merge(leaseId, 1, Integer::sum);
         if (lease.attachedKeys() + count > Limits.LEASE_KEYS) {
@@ -253,6 +255,7 @@ final class Mutation implements TxnEvaluator.Effects {
                     "lease_id: " + leaseId + " has " + lease.attachedKeys() + " keys (expected: at most "
                             + Limits.LEASE_KEYS + " on one lease)");
         }
+        budget.requireLeaseFits(leaseId, lease.attachedKeys() + count, scopedKey.size());
     }
 
     private void change(ByteString key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {

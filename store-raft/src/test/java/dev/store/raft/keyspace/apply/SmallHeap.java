@@ -55,6 +55,7 @@ public final class SmallHeap implements AutoCloseable {
     private static final long REVOKED = EntryBudget.LEASES;
 
     private static final long EXPIRED = EntryBudget.LEASES - 1;
+    private static final long ALSO_REVOKED = EntryBudget.LEASES - 2;
 
     private final Random random = new Random(1);
     private final StoredKeyspace keyspace;
@@ -124,10 +125,12 @@ public final class SmallHeap implements AutoCloseable {
                 expect(Limits.KEEPALIVE_LEASES, apply(checkpoint).getLeases().getLeaseIdsCount());
             }
             case REVOKE_LEASE -> {
-                longKeys();
-                expect(
-                        Limits.LEASE_KEYS,
-                        apply(revoke(REVOKED)).getRevokeLease().getDeleted());
+                longKeys(REVOKED);
+                longKeys(ALSO_REVOKED);
+                List<CommandResult> results =
+                        apply(LogBatch.newBuilder().addCommands(revoke(REVOKED)).addCommands(revoke(ALSO_REVOKED)));
+                expect(Limits.LEASE_KEYS, results.get(0).getRevokeLease().getDeleted());
+                expectFailure(ErrorCode.OVERLOADED, results.get(1));
             }
             case EXPIRE_LEASES -> {
                 largeValues(VALUES, EXPIRED);
@@ -245,12 +248,14 @@ public final class SmallHeap implements AutoCloseable {
     }
 
     /** Attaches the maximum number of keys to the lease, each of the maximum length. */
-    private void longKeys() {
+    private void longKeys(long lease) {
         for (int i = 0; i < Limits.LEASE_KEYS; i += 500) {
             LogBatch.Builder batch = LogBatch.newBuilder();
             for (int j = i; j < i + 500; j++) {
-                String key = "k".repeat(Limits.KEY_BYTES - 10) + (1_000_000 + j);
-                batch.addCommands(Commands.put(key, "value", REVOKED));
+                byte[] key = new byte[Limits.KEY_BYTES];
+                random.nextBytes(key);
+                batch.addCommands(command(
+                        Put.newBuilder().setKey(ByteString.copyFrom(key)).setLeaseId(lease)));
             }
             apply(batch);
         }
