@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Writes fields in jute, ZooKeeper's serialization format. Large data is shared and not copied. */
 final class JuteWriter {
     private static final int COPIED_BYTES = 512;
+    /** A full buffer of this size is set aside, because doubling it needs three times its memory. */
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private ByteString done = ByteString.EMPTY;
     private ByteBuffer tail = ByteBuffer.allocate(128);
@@ -102,7 +104,10 @@ final class JuteWriter {
     }
 
     private ByteBuffer room(int bytes) {
-        if (tail.remaining() < bytes) {
+        if (tail.remaining() < bytes && tail.capacity() >= CHUNK_BYTES) {
+            done = toByteString();
+            tail = ByteBuffer.allocate(CHUNK_BYTES);
+        } else if (tail.remaining() < bytes) {
             tail = ByteBuffer.allocate(2 * tail.capacity() + bytes).put(tail.array(), 0, tail.position());
         }
         return tail;
