@@ -83,7 +83,9 @@ public final class LeftoverExpiry {
         }
         seenNanos = seen;
         List<List<Leftover>> namespaces = new ArrayList<>(byNamespace.values());
-        namespaces.forEach(own -> own.sort(Comparator.comparingLong(Leftover::revision)));
+        namespaces.forEach(
+                own -> own.sort(Comparator.<Leftover>comparingLong(one -> seen.getOrDefault(one, nowNanos) - nowNanos)
+                        .thenComparingLong(Leftover::revision)));
         namespaces.sort(Comparator.<List<Leftover>>comparingInt(List::size)
                 .thenComparingLong(own -> own.get(0).revision()));
         List<List<Leftover>> due = new ArrayList<>();

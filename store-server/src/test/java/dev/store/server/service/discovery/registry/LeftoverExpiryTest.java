@@ -26,6 +26,14 @@ class LeftoverExpiryTest {
     }
 
     @Test
+    void anOldRecordThatHasOnlyJustBecomeUnusedStays() {
+        add("shop", 2);
+        assertThat(due(0)).isEmpty();
+        add("shop", 1);
+        assertThat(due(DAY)).containsExactly(2L);
+    }
+
+    @Test
     void aLeftoverExpiresADayAfterItWasFirstSeen() {
         add("shop", 1);
         assertThat(due(0)).isEmpty();
