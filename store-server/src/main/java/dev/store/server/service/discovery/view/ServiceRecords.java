@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The mutable records of one service and its instances. Used only by the view thread. */
 final class ServiceRecords {
+
+    private static final int LARGE = 500;
     /** This object, its snapshot with the summary, and their entries in the view's maps. */
     private static final int SIZE_BYTES = 568;
 
@@ -47,6 +49,9 @@ final class ServiceRecords {
     private long writtenRevision;
 
     private long writtenAtMs;
+
+    private boolean isProtected;
+    private @Nullable Outline judged;
     private long lastChange;
     private long instanceBytes;
     private long replacedBytes;
@@ -160,7 +165,11 @@ final class ServiceRecords {
             return null;
         }
         ServiceRecord known = service == null ? ServiceRecord.getDefaultInstance() : service;
-        boolean isProtected = counts.hasFailures() && protect(known.getPolicy());
+        Outline outline = outline(known.getPolicy());
+        if (outline == null || !outline.equals(judged)) {
+            isProtected = counts.hasFailures() && protect(known.getPolicy());
+        }
+        judged = outline;
         mergePending(revision, nodes);
         ServiceSummary.Builder summary =
                 counts.summary().setProtected(isProtected).setService(name).setLastChangeRevision(lastChange);
@@ -172,6 +181,27 @@ final class ServiceRecords {
                 Collections.unmodifiableList(Arrays.asList(instances)),
                 counts.hasActiveChecks(),
                 cache);
+    }
+
+    /**
+     * A large service to the nearest percent and second. Its protection is judged only when this changes, because each instance
+     * expires in a revision of its own, and a judgment sorts all instances.
+     */
+    private record Outline(int steps, int criticalSteps, int drainingSteps, long second, ServicePolicy policy) {}
+
+    /** Null for a service that is judged at every change. */
+    private @Nullable Outline outline(ServicePolicy policy) {
+        if (instances.length < LARGE || !counts.hasFailures()) {
+            return null;
+        }
+        int step = instances.length / 100;
+        ServiceSummary.Builder now = counts.summary();
+        return new Outline(
+                instances.length / step,
+                now.getCritical() / step,
+                now.getDraining() / step,
+                writtenAtMs / 1_000,
+                policy);
     }
 
     /** Returns whether the service is protected, and marks the failed instances that protection does not cover. */

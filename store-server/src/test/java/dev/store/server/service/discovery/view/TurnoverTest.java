@@ -66,6 +66,12 @@ class TurnoverTest {
     }
 
     @Test
+    void aMassFailureOfALargeServiceStartsProtection() {
+        service.add("real", 100, 0, 0, FOREVER).add("cut-off", 503, 0, 0, 200).runUntil(220);
+        assertThat(service.covered()).hasSize(503);
+    }
+
+    @Test
     void aMuchLaterCrashLoopDoesNotExplainAnEarlyMassFailure() {
         service.add("left", 1, 0, 0, FOREVER).add("new", 1, 20, 0, FOREVER).add("loop", 50, 120, 2, 0);
         for (int i = 0; i < 9; i++) {
