@@ -199,7 +199,8 @@ public record ReplicaOptions(
          * One entry in flight at a time. Commands that arrive meanwhile go into the next entry, which is efficient
          * because the fixed cost of an entry exceeds the cost of its commands.
          */
-        public static final Batching DEFAULT = new Batching(1, 1_000, 512 << 10, 50_000, 64L << 20);
+        public static final Batching DEFAULT =
+                new Batching(1, 1_000, 512 << 10, 50_000 / HeapScale.limitDivisor(), (64L << 20) / HeapScale.divisor());
 
         public Batching {
             if (maxInFlight < 1 || maxInFlight > 64 || maxOperations < 1 || maxBytes < 1024 || maxBytes > 1 << 20) {

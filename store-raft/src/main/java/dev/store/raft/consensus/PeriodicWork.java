@@ -10,6 +10,7 @@ import dev.store.raft.v1.Command;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ final class PeriodicWork {
             Predicate<Leadership.Term> stillLeads,
             LeaseKeeper leases,
             Proposer proposer,
+            BooleanSupplier logNearLimit,
             CaughtUpMembers caughtUpMembers,
             ReplicaStatus status,
             LeaderFailureDetector failureDetector,
@@ -72,6 +74,7 @@ final class PeriodicWork {
                 dependencies.caughtUpMembers().check();
             }
             dependencies.proposer().expire();
+            dependencies.proposer().saveEntries(dependencies.logNearLimit().getAsBoolean());
             if (dependencies.status().updateReadiness()
                     && !dependencies.leases().isDueWithin(IDLE_PERIOD)) {
                 return IDLE_PERIOD.toMillis();

@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.BackupSource;
+import dev.store.raft.HeapScale;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaHealth;
@@ -15,6 +16,7 @@ import dev.store.raft.SnapshotFile;
 import dev.store.raft.WriteTraceListener;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.leadership.KeepAliveBatcher;
+import dev.store.raft.consensus.proposal.WriteMemory;
 import dev.store.raft.consensus.read.LinearizableReads;
 import dev.store.raft.consensus.read.ReadYourWrites;
 import dev.store.raft.keyspace.ClusterIncarnation;
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 /** The implementation of {@link Replica} on Apache Ratis. */
 public final class RatisReplica implements Replica {
     private final ReplicaCore core;
+    private final WriteMemory writes =
+            new WriteMemory(ReplicaOptions.Batching.DEFAULT.queueBytes() * HeapScale.factor());
     private volatile BiConsumer<Command, Failure> observedDenials = (command, denial) -> {};
     private final Duration timeout;
     private final KeepAliveBatcher keepAlives;
@@ -143,6 +147,10 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
+        return writes.admit(command, () -> checkAndPropose(command, atMost));
+    }
+
+    private CompletableFuture<CommandResult> checkAndPropose(Command command, Duration atMost) {
         return core.progress().admit(true, () -> {
             CompletableFuture<Void> checked = check.apply(command);
             return checked == null

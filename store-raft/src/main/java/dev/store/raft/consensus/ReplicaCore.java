@@ -10,6 +10,7 @@ import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.LeaderRouter;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.leadership.Quorum;
+import dev.store.raft.consensus.log.LogMemory;
 import dev.store.raft.consensus.membership.EmptyStart;
 import dev.store.raft.consensus.membership.FounderRules;
 import dev.store.raft.consensus.membership.Membership;
@@ -166,6 +167,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 this::stillLeads,
                 dependencies.leases(),
                 proposer,
+                () -> machine.logNeeds().nearLimit(applied.index(), LogMemory.CURRENT),
                 caughtUpMembers,
                 status,
                 failureDetector,

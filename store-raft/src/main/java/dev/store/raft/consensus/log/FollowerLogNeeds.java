@@ -24,6 +24,12 @@ public final class FollowerLogNeeds {
         return () -> followers.remove(firstWanted);
     }
 
+    /** Whether a follower that is catching up needs most of the entries that the heap allows the log to keep. */
+    public boolean nearLimit(long lastIndex, LogMemory memory) {
+        long kept = memory.maxEntriesKept();
+        return firstFrom(Math.max(1, lastIndex - kept)) < lastIndex - kept * 2 / 3;
+    }
+
     /** The registration of one follower. */
     public interface Entry extends AutoCloseable {
         @Override

@@ -18,6 +18,12 @@ final class BatchLinger {
      */
     static final long MAX_NANOS = 1_000_000;
 
+    /** While entries are saved, a batch waits this long for so many commands. */
+    private static final long SAVING_NANOS = 20_000_000;
+
+    private static final int SAVING_COMMANDS = 500;
+
+    private volatile boolean saving;
     private int targetCommands = 1;
     private long until;
 
@@ -31,8 +37,13 @@ final class BatchLinger {
      */
     void completed(int commands, int queued, long now, long took) {
         // Some clients have no next command, and the slowest ones are not worth delaying all others for.
-        targetCommands = Math.max(1, (commands + queued) * 3 / 4);
-        until = now + Math.min(MAX_NANOS, took / SHARE);
+        targetCommands = saving ? SAVING_COMMANDS : Math.max(1, (commands + queued) * 3 / 4);
+        until = now + (saving ? SAVING_NANOS : Math.min(MAX_NANOS, took / SHARE));
+    }
+
+    /** See {@link Proposer#saveEntries}. Any thread may call it. */
+    void saveEntries(boolean save) {
+        saving = save;
     }
 
     /** The number of commands that the next entry waits for. */

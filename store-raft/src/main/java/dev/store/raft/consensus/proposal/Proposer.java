@@ -155,7 +155,7 @@ public final class Proposer implements AutoCloseable {
             } else {
                 queue.add(waiting);
             }
-            queuedBytes += bytes;
+            queuedBytes += WriteMemory.heapBytes(command);
             if (queue.size() >= wakeAt) {
                 wake();
             }
@@ -181,6 +181,11 @@ public final class Proposer implements AutoCloseable {
             lock.unlock();
         }
         late.forEach(batch -> batch.expired("no response within " + timeout.toMillis() + " ms"));
+    }
+
+    /** Sets whether the leader writes fewer and larger entries, so that a follower can catch up before the log is purged. */
+    public void saveEntries(boolean save) {
+        linger.saveEntries(save);
     }
 
     /** The number of queued commands. */
@@ -276,8 +281,8 @@ public final class Proposer implements AutoCloseable {
             PendingBatch.Waiting next = queue.remove();
             taken.add(next);
             bytes += next.bytes();
+            queuedBytes -= WriteMemory.heapBytes(next.command());
         }
-        queuedBytes -= bytes;
         return taken;
     }
 

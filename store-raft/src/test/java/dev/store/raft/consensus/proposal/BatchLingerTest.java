@@ -2,6 +2,9 @@ package dev.store.raft.consensus.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.consensus.log.FollowerLogNeeds;
+import dev.store.raft.consensus.log.LogMemory;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link BatchLinger}. */
@@ -10,6 +13,20 @@ class BatchLingerTest {
     private static final long NOW = 5_000_000_000L;
 
     private final BatchLinger linger = new BatchLinger();
+
+    @Test
+    void evenASingleClientWaitsWhileAFollowerIsAboutToLoseTheLog() {
+        LogMemory memory = new LogMemory(128 << 20);
+        FollowerLogNeeds needs = new FollowerLogNeeds();
+        BatchLinger saver = new BatchLinger();
+        needs.add(() -> 1_000);
+        assertThat(LongStream.of(40_000, 70_000, 200_000).map(lastIndex -> {
+                    saver.saveEntries(needs.nearLimit(lastIndex, memory));
+                    saver.completed(1, 0, 0, 500_000);
+                    return saver.remaining(1, 0);
+                }))
+                .containsExactly(0L, 20_000_000L, 0L);
+    }
 
     @Test
     void theFirstEntryDoesNotWait() {
