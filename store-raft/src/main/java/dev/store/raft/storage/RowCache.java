@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * hundred arrays, however many rows there are. A row that is read shortly before it would be overwritten is appended again. The index is
  * set-associative: a key can be in one of eight slots, and a new key replaces the oldest row of its set.
  *
+ * <p>The ring is only a few times as long as its live rows need. Rows that were replaced or removed are not live, and neither are empty
+ * rows, which stand for absent keys. Keys that come and go therefore do not fill the cache.
+ *
  * <p>A writer must change the storage first and call {@link #put} afterwards. A reader that loaded the old row cannot store it after
  * that, because a loaded row is kept only if no put for its key has happened since the load began. No lock is held during a load, which
  * may take as long as a disk hangs.
@@ -25,6 +28,9 @@ public final class RowCache {
 
     private static final int MIN_BLOCKS = 8;
     private static final int WAYS = 8;
+
+    /** The ring has this many bytes for each byte of live rows. With fewer, it would drop rows that are merely rewritten often. */
+    private static final int BYTES_PER_LIVE_BYTE = 4;
 
     /** The index has a slot for this many bytes of the cache. */
     private static final int BYTES_PER_SLOT = 256;
@@ -45,6 +51,14 @@ public final class RowCache {
     private final @Nullable ByteBuffer[] blocks;
     private long[] positions;
     private int[] hashes;
+
+    /** The size of each block's live rows, and the sum of these. */
+    private final int[] liveInBlock;
+
+    private long liveBytes;
+
+    /** The number of blocks that the ring may have at present. */
+    private int ringBlocks;
 
     /** The number of puts for the keys that share a stripe. */
     private final int[] puts = new int[STRIPES];
@@ -67,7 +81,8 @@ public final class RowCache {
         this.rowsUntilGrowth = slots > INITIAL_SLOTS ? INITIAL_SLOTS / WAYS : 0;
         this.positions = new long[Math.min(slots, INITIAL_SLOTS)];
         this.hashes = new int[positions.length];
-        this.head = (long) blocks.length * blockBytes;
+        this.liveInBlock = new int[blocks.length];
+        this.head = blockBytes;
         this.tail = blockBytes;
     }
 
@@ -106,13 +121,15 @@ public final class RowCache {
         puts[hash & (STRIPES - 1)]++;
         int slot = find(key, hash);
         if (slot >= 0) {
-            positions[slot] = 0;
+            clear(slot);
         }
     }
 
     /** Drops all rows and nearly all of the index. Readers that are still running get correct results. */
     public synchronized void release() {
         Arrays.fill(blocks, null);
+        Arrays.fill(liveInBlock, 0);
+        liveBytes = 0;
         rowsUntilGrowth = 0;
         positions = new long[WAYS];
         hashes = new int[WAYS];
@@ -154,7 +171,8 @@ public final class RowCache {
         long position = positions[slot];
         int start = offset(position) + HEADER_BYTES + key.length;
         byte[] value = Arrays.copyOfRange(block(position).array(), start, start + valueLength(position));
-        if (head - position > (long) blocks.length * blockBytes / 4 * 3) {
+        if (head - position > (long) ringBlocks * blockBytes / 4 * 3) {
+            clear(slot);
             positions[slot] = append(key, value, value.length);
         }
         return value;
@@ -171,11 +189,26 @@ public final class RowCache {
                 growIndex();
             }
             slot = slot >= 0 ? slot : oldestSlot(hash);
+            clear(slot);
             hashes[slot] = hash;
             positions[slot] = append(key, value, length);
         } else if (slot >= 0) {
-            positions[slot] = 0;
+            clear(slot);
         }
+    }
+
+    private void clear(int slot) {
+        if (positions[slot] >= tail) {
+            countLive(positions[slot], -1);
+        }
+        positions[slot] = 0;
+    }
+
+    private void countLive(long position, int sign) {
+        int length = valueLength(position);
+        int bytes = length == 0 ? 0 : HEADER_BYTES + block(position).getInt(offset(position)) + length;
+        liveInBlock[blockIndex(position)] += sign * bytes;
+        liveBytes += sign * bytes;
     }
 
     private void growIndex() {
@@ -186,6 +219,7 @@ public final class RowCache {
         for (int old = 0; old < oldPositions.length; old++) {
             if (oldPositions[old] >= tail) {
                 int slot = oldestSlot(oldHashes[old]);
+                clear(slot);
                 hashes[slot] = oldHashes[old];
                 positions[slot] = oldPositions[old];
             }
@@ -208,13 +242,30 @@ public final class RowCache {
         int size = HEADER_BYTES + key.length + length;
         long position = offset(head) + size <= blockBytes ? head : head - offset(head) + blockBytes;
         head = position + size;
-        tail = (position / blockBytes - blocks.length + 1) * blockBytes;
-        ByteBuffer block = block(position);
         int at = offset(position);
+        if (at == 0) {
+            beginBlock(position);
+        }
+        ByteBuffer block = block(position);
         block.putInt(at, key.length).putInt(at + Integer.BYTES, length);
         System.arraycopy(key, 0, block.array(), at + HEADER_BYTES, key.length);
         System.arraycopy(value, 0, block.array(), at + HEADER_BYTES + key.length, length);
+        countLive(position, 1);
         return position;
+    }
+
+    /** Drops the oldest blocks that the ring has no room for, and reuses the last of them. */
+    private void beginBlock(long position) {
+        ringBlocks = (int) Math.min(blocks.length, MIN_BLOCKS + liveBytes * BYTES_PER_LIVE_BYTE / blockBytes);
+        ByteBuffer dropped = null;
+        for (; position - tail >= (long) ringBlocks * blockBytes; tail += blockBytes) {
+            int oldest = blockIndex(tail);
+            dropped = blocks[oldest];
+            blocks[oldest] = null;
+            liveBytes -= liveInBlock[oldest];
+            liveInBlock[oldest] = 0;
+        }
+        blocks[blockIndex(position)] = dropped;
     }
 
     private int valueLength(long position) {
@@ -225,8 +276,12 @@ public final class RowCache {
         return (int) (position % blockBytes);
     }
 
+    private int blockIndex(long position) {
+        return (int) (position / blockBytes % blocks.length);
+    }
+
     private ByteBuffer block(long position) {
-        int index = (int) (position / blockBytes % blocks.length);
+        int index = blockIndex(position);
         ByteBuffer block = blocks[index];
         if (block == null) {
             block = ByteBuffer.allocate(blockBytes);

@@ -71,6 +71,28 @@ class RowCacheTest {
     }
 
     @Test
+    void itsSizeFollowsTheLiveRows() {
+        RowCache large = new RowCache(64 << 20);
+        byte[] value = new byte[1_000];
+        IntStream.range(0, 30_000).forEach(i -> large.put(key(i), value, value.length));
+        assertThat(IntStream.range(0, 30_000)).allMatch(i -> large.get(key(i), missing -> null) != null);
+        IntStream.range(1, 30_000).forEach(i -> large.remove(key(i)));
+
+        for (int i = 30_000; i < 130_000; i++) {
+            large.put(key(i), value, value.length);
+            large.remove(key(i));
+            assertThat(large.get(key(i), absent -> new byte[0])).isEmpty();
+            if (i == 31_000) {
+                large.put(key(0), value, value.length);
+            } else if (i > 31_000) {
+                assertThat(large.get(key(0), missing -> null)).isNotNull();
+            }
+        }
+
+        assertThat(large.bytes()).isLessThan(6 << 20);
+    }
+
+    @Test
     void aCacheOfZeroBytesAlwaysLoads() {
         RowCache none = new RowCache(0);
         none.put(key(1), new byte[0], 0);
