@@ -5,7 +5,9 @@ import dev.store.api.client.Calls;
 import dev.store.api.internal.WeakValues;
 import dev.store.api.v1.InstanceRef;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -15,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * The instances that this client has registered in one namespace, with the latest registration of each. Thread-safe.
  */
 final class OwnInstances {
+    /**
+     * The client does not learn that another process has deregistered a persistent instance, so it remembers only the latest ones. An
+     * older one stays registered, but its check reports are not resent.
+     */
+    static final int MAX_PERSISTENT = 10_000;
+
     private final Calls calls;
     private final Shared shared;
 
@@ -30,6 +38,10 @@ final class OwnInstances {
 
         @GuardedBy("this")
         final Map<Key, RegisteredInstance> byName = new HashMap<>();
+
+        /** The keys of {@link #byName} that are persistent, oldest first. */
+        @GuardedBy("this")
+        final Set<Key> persistent = new LinkedHashSet<>();
 
         @GuardedBy("this")
         final Map<Key, RegisteredInstance> unwanted = new HashMap<>();
@@ -64,15 +76,23 @@ final class OwnInstances {
     /** Adds a registered instance. It inherits the check reports of an earlier registration under the same name. */
     void take(RegisteredInstance registered, long sentNanos) {
         RegisteredInstance before;
+        Key key = key(registered.name());
+        boolean ephemeral = registered.ephemeral();
         synchronized (shared) {
-            before = shared.byName.put(key(registered.name()), registered);
-            shared.unwanted.remove(key(registered.name()));
+            before = shared.byName.put(key, registered);
+            shared.unwanted.remove(key);
+            shared.persistent.remove(key);
+            if (!ephemeral && shared.persistent.add(key) && shared.persistent.size() > MAX_PERSISTENT) {
+                Key oldest = shared.persistent.iterator().next();
+                shared.persistent.remove(oldest);
+                shared.byName.remove(oldest);
+            }
         }
         if (before != null) {
             registered.inheritReports(before);
             heartbeats().remove(before);
         }
-        if (registered.ephemeral()) {
+        if (ephemeral) {
             heartbeats().add(registered, sentNanos);
         }
     }
@@ -111,7 +131,9 @@ final class OwnInstances {
     /** Stops maintaining an instance, unless a newer registration has replaced it. */
     void remove(RegisteredInstance registered) {
         synchronized (shared) {
-            shared.byName.remove(key(registered.name()), registered);
+            if (shared.byName.remove(key(registered.name()), registered)) {
+                shared.persistent.remove(key(registered.name()));
+            }
         }
         heartbeats().remove(registered);
     }

@@ -11,7 +11,7 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that a client keeps nothing for a namespace whose instances are gone. */
+/** Tests that a client keeps little for instances that are gone. */
 @Timeout(60)
 class OwnInstancesTest {
     @Test
@@ -19,14 +19,7 @@ class OwnInstancesTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 StoreClient client = StoreClient.connect("127.0.0.1:" + silent.getLocalPort())) {
             ServicesClient stable = client.namespace("stable").services();
-            RegisteredInstance instance = new RegisteredInstance(
-                    stable,
-                    Instance.newBuilder()
-                            .setService("web")
-                            .setId("1")
-                            .setTtlMs(600_000)
-                            .build());
-            stable.own().take(instance, System.nanoTime());
+            RegisteredInstance instance = take(stable, "1", 600_000);
             OwnInstances preview = client.namespace("preview").services().own();
             WeakReference<HeartbeatSender> used =
                     new WeakReference<>(stable.own().heartbeats());
@@ -43,5 +36,36 @@ class OwnInstancesTest {
                     .isTrue();
             assertThat(preview.has(instance)).isFalse();
         }
+    }
+
+    @Test
+    void onlyTheLatestPersistentInstancesAreRemembered() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                StoreClient client = StoreClient.connect("127.0.0.1:" + silent.getLocalPort())) {
+            ServicesClient services = client.services();
+            take(services, "ephemeral", 0);
+            RegisteredInstance ephemeral = take(services, "ephemeral", 600_000);
+            RegisteredInstance oldest = take(services, "oldest", 0);
+            RegisteredInstance second = take(services, "second", 0);
+            for (int i = 1; i < OwnInstances.MAX_PERSISTENT; i++) {
+                take(services, "job" + i, 0);
+            }
+
+            assertThat(services.own().has(oldest)).isFalse();
+            assertThat(services.own().has(second)).isTrue();
+            assertThat(services.own().has(ephemeral)).isTrue();
+        }
+    }
+
+    private static RegisteredInstance take(ServicesClient services, String id, long ttlMs) {
+        RegisteredInstance instance = new RegisteredInstance(
+                services,
+                Instance.newBuilder()
+                        .setService("web")
+                        .setId(id)
+                        .setTtlMs(ttlMs)
+                        .build());
+        services.own().take(instance, System.nanoTime());
+        return instance;
     }
 }
