@@ -30,7 +30,7 @@ class HistoryCostTest {
         assertThat(read(query("quiet/", 1 << 20), from, Long.MAX_VALUE)).hasSize(1);
         assertThat(rowsRead).isLessThan(20);
         assertThat(read(query("wide/", 1 << 20), from, Long.MAX_VALUE)).isEmpty();
-        assertThat(rowsRead).isLessThan(2_000);
+        assertThat(rowsRead).isLessThan(1_200);
         assertThat(read(query("wide/", 1 << 20), test.keyspace.revision() - 9, Long.MAX_VALUE))
                 .isEmpty();
         assertThat(rowsRead)

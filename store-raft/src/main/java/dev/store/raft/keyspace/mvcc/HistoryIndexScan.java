@@ -1,6 +1,5 @@
 package dev.store.raft.keyspace.mvcc;
 
-import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
@@ -25,8 +24,8 @@ final class HistoryIndexScan implements AutoCloseable {
     private boolean valid = true;
     private int rowsRead;
 
-    /** The last key whose remaining rows are all older than {@link #from}. */
-    private @Nullable ByteString finishedKey;
+    /** The last row that was older than {@link #from}, as the remaining rows of its key are. */
+    private byte @Nullable [] oldRow;
 
     HistoryIndexScan(OrderedReader reader, KeyRange range, long from, long through) {
         this.reader = reader;
@@ -63,10 +62,9 @@ final class HistoryIndexScan implements AutoCloseable {
             return cursor.next();
         }
         // Most keys have one old row, and a step is much cheaper than a seek.
-        ByteString key = Rows.keyOfHistory(row);
-        boolean repeated = key.equals(finishedKey);
-        finishedKey = key;
-        return repeated ? cursor.seek(Rows.historyEnd(key)) : cursor.next();
+        boolean repeated = oldRow != null && Rows.sameKeyOfHistory(row, oldRow);
+        oldRow = row;
+        return repeated ? cursor.seek(Rows.historyEnd(Rows.keyOfHistory(row))) : cursor.next();
     }
 
     /** The first revision from this one on that may have changed the range. The scan must be complete. */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The order depends only on the revision, so a reader can resume on another member.
  *
  * <p>A scan of the log pays for the changes of other keys, and a {@link HistoryIndexScan} pays for the unchanged keys of the range.
- * Neither number is known in advance, so the reader runs both: for each log row that it skips, it reads one index row. Once the
- * index scan is complete, the reader seeks from change to change. A page thus costs at most twice the cheaper of the two scans.
+ * Neither number is known in advance, so the reader runs both: for each log row that it skips, it reads one or a few index rows. Once
+ * the index scan is complete, the reader seeks from change to change. A page thus costs a small multiple of the cheaper scan.
  */
 public final class HistoryReader {
     /** The maximum number of changes that are sorted into transaction order. */
@@ -37,6 +37,12 @@ public final class HistoryReader {
 
     /** A read of more revisions than this starts with as many index rows, which is all that a small range has. */
     private static final int INDEX_HEAD_START = 256;
+
+    /**
+     * The index rows for each skipped log row, while such a read has found no change. The range is then probably quiet, and an index
+     * row costs half as much as a log row.
+     */
+    private static final int QUIET_PACE = 8;
 
     private final OrderedReader reader;
     private final HistoryQuery query;
@@ -82,7 +88,8 @@ public final class HistoryReader {
         valid = rows.first();
         while (valid) {
             long revision = Rows.revisionOf(rows.key());
-            boolean indexed = index.advance(headStart + rowsSkipped);
+            int pace = headStart > 0 && revisions.isEmpty() ? QUIET_PACE : 1;
+            boolean indexed = index.advance(headStart + rowsSkipped * pace);
             if (pageBytes >= query.pageBytes() || rowsScanned >= MAX_ROWS || (indexed && revision > index.through())) {
                 return page(revision - 1, null, index);
             }

@@ -104,6 +104,11 @@ public final class Rows {
         return ByteString.copyFrom(key, 0, size);
     }
 
+    /** Whether two history rows belong to the same key. */
+    public static boolean sameKeyOfHistory(byte[] one, byte[] other) {
+        return Arrays.equals(one, 0, one.length - Long.BYTES, other, 0, other.length - Long.BYTES);
+    }
+
     public static byte[] lease(long leaseId) {
         return numbered('l', leaseId);
     }
