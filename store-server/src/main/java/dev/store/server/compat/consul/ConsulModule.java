@@ -4,6 +4,7 @@ import dev.store.raft.access.ConsulKeys;
 import dev.store.server.compat.consul.catalog.AgentRoutes;
 import dev.store.server.compat.consul.catalog.CatalogRoutes;
 import dev.store.server.compat.consul.kv.KeyRoutes;
+import dev.store.server.compat.consul.kv.OrphanedFlags;
 import dev.store.server.compat.consul.request.ConsulBackend;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
@@ -34,6 +35,10 @@ public final class ConsulModule implements ServerModule {
         PermanentSessions permanent = new PermanentSessions(context.replica(), context.reads());
         context.threads().every(PermanentSessions.INTERVAL, "Consul sessions without a TTL", () -> {
             var unused = permanent.renew();
+        });
+        OrphanedFlags orphans = new OrphanedFlags(context.replica(), context.reads());
+        context.threads().every(OrphanedFlags.INTERVAL, "Consul flags of deleted keys", () -> {
+            var unused = orphans.sweep();
         });
         ports.http()
                 .add((routes, store) -> routes.addBelow(

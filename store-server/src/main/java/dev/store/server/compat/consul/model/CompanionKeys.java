@@ -42,7 +42,7 @@ public final class CompanionKeys {
         return key.concat(DELAY);
     }
 
-    static boolean isMeta(ByteString key) {
+    public static boolean isMeta(ByteString key) {
         return key.endsWith(META);
     }
 

@@ -34,6 +34,11 @@ public final class KeyWrites {
         return List.of(delete(key), delete(CompanionKeys.meta(key)), unlockIfHeld(key));
     }
 
+    /** Deletes the flags and the lock index of a key, unless the key exists. */
+    public static TxnOp deleteFlagsIfAbsent(ByteString key) {
+        return when(exists(CompanionKeys.only(key), false), List.of(delete(CompanionKeys.meta(key))));
+    }
+
     /** Removes the lock of a key without a lock delay. If no session holds the key, its delay key stays. */
     static TxnOp unlockIfHeld(ByteString key) {
         ByteString holder = CompanionKeys.holder(key);

@@ -10,10 +10,15 @@ import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
+import dev.store.raft.Replica;
 import dev.store.server.compat.consul.ConsulClient;
 import dev.store.server.compat.consul.ConsulClient.Response;
+import dev.store.server.compat.consul.model.CompanionKeys;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.Reads;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -84,6 +89,38 @@ class ConsulKeysTest extends OneNode {
         assertThat(response.status()).isEqualTo(404);
         assertThat(response.body()).isEmpty();
         assertThat(response.index()).isPositive();
+    }
+
+    @Test
+    void theFlagsOfAKeyThatAnotherInterfaceHasDeletedAreRemoved() {
+        consul.put(key + "/live?flags=7", "1");
+        List<ByteString> deleted = IntStream.range(0, 40)
+                .mapToObj(i -> ByteString.copyFromUtf8(name() + "/" + i + "x".repeat(i == 0 ? 3_900 : 0)))
+                .toList();
+        for (ByteString gone : deleted) {
+            consul.put("kv/" + gone.toStringUtf8() + "?flags=7", "1");
+            node().kv()
+                    .delete(DeleteRequest.newBuilder()
+                            .setDelete(Delete.newBuilder().setKeys(CompanionKeys.only(gone)))
+                            .build());
+        }
+        assertThat(deleted).allMatch(this::hasFlags);
+
+        Replica replica = node().server().replica();
+        try (ReadPool pool = new ReadPool(1, 16)) {
+            new OrphanedFlags(replica, new Reads(replica, pool, Duration.ofMinutes(1)))
+                    .sweep()
+                    .join();
+        }
+
+        assertThat(deleted).noneMatch(this::hasFlags);
+        assertThat(consul.get(key + "/live").json().get(0).get("Flags").asInt()).isEqualTo(7);
+    }
+
+    private boolean hasFlags(ByteString of) {
+        return node().kv()
+                .get(GetRequest.newBuilder().setKey(CompanionKeys.meta(of)).build())
+                .hasEntry();
     }
 
     @Test
