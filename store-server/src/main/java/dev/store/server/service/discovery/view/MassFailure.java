@@ -17,7 +17,7 @@ final class MassFailure {
     private static final long RECENT_MS = 3_600_000;
 
     /** The length of the mean. Dead instances usually keep their records for as long. */
-    private static final long SUSTAINED_MS = 60_000;
+    static final long SUSTAINED_MS = 60_000;
 
     /** Failures that are further apart than this have different causes. */
     private static final long SPREAD_MS = 300_000;
@@ -81,7 +81,7 @@ final class MassFailure {
                 : live -> !loop.includes(live) && covered.test(Objects.requireNonNull(live.failure()));
     }
 
-    /** The instances of the drop, and those that failed just before it and were not replaced. */
+    /** The instances of the drop, and those that failed just before it, as far as they were not replaced. */
     private @Nullable Predicate<Failure> covered() {
         int[] sizes = sizes();
         int first = firstOfDrop(sizes);
@@ -89,12 +89,28 @@ final class MassFailure {
             return null;
         }
         long dropMs = failures.get(first).endMs();
-        int missing = sizes[first] - registered.at(dropMs);
-        while (missing-- > 0 && first > 0 && failures.get(first - 1).endMs() >= dropMs - SPREAD_MS) {
+        long lastMs = lastAboveThreshold(first, sizes[first]);
+        // A deployment can fall into the drop. Each instance that has started meanwhile takes the place of the earliest failure.
+        int replaced = registered.startedBy(lastMs) - registered.startedBy(dropMs);
+        int missing = Math.max(0, sizes[first] - registered.at(dropMs)) - replaced;
+        for (; missing > 0 && first > 0 && failures.get(first - 1).endMs() >= dropMs - SPREAD_MS; missing--) {
             first--;
         }
+        for (; missing < 0 && failures.get(first).endMs() < lastMs; missing++) {
+            first++;
+        }
         long fromMs = failures.get(first).endMs();
-        return failure -> failure.startMs() <= dropMs && failure.endMs() >= fromMs;
+        return failure -> failure.startMs() <= lastMs && failure.endMs() >= fromMs;
+    }
+
+    /** The last moment of a drop at which enough instances were still healthy. */
+    private long lastAboveThreshold(int first, int size) {
+        int last = failures.size() - 1;
+        while (last > first
+                && PanicThreshold.protects(true, confirmed.at(failures.get(last).endMs()), size, percent)) {
+            last--;
+        }
+        return failures.get(last).endMs();
     }
 
     /** The earliest failure soon after which the service was below its threshold, and has been ever since; -1 if there is none. */

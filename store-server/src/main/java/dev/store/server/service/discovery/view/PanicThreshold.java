@@ -1,7 +1,9 @@
 package dev.store.server.service.discovery.view;
 
 import dev.store.api.v1.ServicePolicy;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The panic threshold (Envoy), or self-preservation (Eureka), of a service. When nearly all instances fail, the cause
@@ -41,7 +43,10 @@ public final class PanicThreshold {
         return policy.hasProtectPercent() ? policy.getProtectPercent() : DEFAULT_PERCENT;
     }
 
-    /** The additional delay before each critical instance of a service is removed. Only those that protection covers have one. */
+    /**
+     * The additional delay before each critical instance of a service is removed. Only those that protection covers have one, and
+     * the ones that they have just replaced. Without those records, the service would seem to have been much smaller.
+     */
     public static ToLongFunction<LiveInstance> holdMs(ServiceSnapshot service) {
         if (!service.isProtected()
                 || service.instances().stream()
@@ -52,6 +57,20 @@ public final class PanicThreshold {
         }
         ServicePolicy policy = service.policy();
         long holdMs = policy.hasProtectHoldMs() ? policy.getProtectHoldMs() : DEFAULT_HOLD_MS;
-        return live -> live.neverHealthy() ? 0 : holdMs;
+        long dropMs = service.instances().stream()
+                .filter(live -> !live.neverHealthy())
+                .map(LiveInstance::failure)
+                .filter(Objects::nonNull)
+                .mapToLong(Failure::endMs)
+                .min()
+                .orElse(0);
+        return live -> !live.neverHealthy() || servedJustBefore(live.failure(), dropMs) ? holdMs : 0;
+    }
+
+    private static boolean servedJustBefore(@Nullable Failure failure, long dropMs) {
+        return failure != null
+                && failure.lifeMs() >= failure.delayMs()
+                && failure.endMs() < dropMs
+                && failure.endMs() >= dropMs - MassFailure.SUSTAINED_MS;
     }
 }

@@ -147,6 +147,32 @@ class TurnoverTest {
         assertThat(service.runUntil(70).covered()).hasSize(6).containsOnly("new");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,1,0", "0,5,1", "0,8,0", "0,14,1", "1,8,1"})
+    void aFailureWithinATtlOfADeploymentCoversOnlyTheNewInstances(int stable, int life, int survivors) {
+        service.add("stable", stable, 0, 0, FOREVER).add("survivor", survivors, 101, 0, FOREVER);
+        service.add("old", 5, 0, 0, 97).add("old-b", 5, 0, 0, 100).add("new", 10 - survivors, 101, 0, life);
+
+        assertThat(service.runUntil(135).covered()).hasSize(10 - survivors).containsOnly("new");
+        assertThat(service.runUntil(400).covered()).hasSize(10 - survivors).containsOnly("new");
+        assertThat(service.runUntil(3_900).snapshot().instances()).hasSize(stable + survivors);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2", "5", "9"})
+    void aFailureDuringARollingDeploymentCoversTheInstancesThatWereRunning(int deployed) {
+        int failure = 104 + 2 * deployed;
+        for (int i = 0; i < 10; i++) {
+            if (i < deployed) {
+                service.add("killed" + i, 1, 0, 0, 100 + 2 * i).add("new" + i, 1, 101 + 2 * i, 0, failure - 101 - 2 * i);
+            } else {
+                service.add("old" + i, 1, 0, 0, failure);
+            }
+        }
+
+        assertThat(service.runUntil(300).covered()).hasSize(10).noneMatch(name -> name.startsWith("killed"));
+    }
+
     @Test
     void blueAndGreenTogetherAreNotTheSizeOfTheService() {
         service.threshold(85).add("blue", 10, 0, 0, 600).add("green", 10, 500, 0, FOREVER);
