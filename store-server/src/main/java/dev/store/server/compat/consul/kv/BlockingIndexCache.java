@@ -1,8 +1,10 @@
 package dev.store.server.compat.consul.kv;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.store.server.core.collections.BoundedMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Computes the {@code X-Consul-Index} for blocking queries on a key or prefix, and keeps the last index of each in an
@@ -21,9 +23,22 @@ public final class BlockingIndexCache {
      *
      * @param selected a prefix, or a single key
      */
-    public record Selection(String namespace, ByteString selected, boolean all) {}
+    public record Selection(String namespace, ByteString selected, boolean all) {
+        /** Replaces a long prefix with its hash, which bounds the cache's memory. */
+        private Selection cacheKey() {
+            return selected.size() <= MAX_PREFIX_BYTES
+                    ? this
+                    : new Selection(
+                            namespace,
+                            ByteString.copyFrom(Hashing.sha256()
+                                    .hashBytes(selected.toByteArray())
+                                    .asBytes()),
+                            all);
+        }
+    }
 
-    private record CachedIndex(long index, long newest, int count) {}
+    /** @param readAt the revision of the last read */
+    private record CachedIndex(long index, long newest, int count, long readAt) {}
 
     private final Map<Selection, CachedIndex> cache = BoundedMap.lru(MAX_ENTRIES);
 
@@ -53,7 +68,7 @@ public final class BlockingIndexCache {
      * @param known the lower bound of the result; ignored if the cluster has not reached that revision
      */
     public synchronized long of(Selection selected, ReadSummary seen, long known) {
-        CachedIndex before = cache.get(selected);
+        CachedIndex before = cache.get(selected.cacheKey());
         long index;
         if (before != null && before.newest == seen.newest && before.count == seen.count) {
             index = before.index;
@@ -64,9 +79,22 @@ public final class BlockingIndexCache {
         }
         // An empty result gets the current revision as its index, so that a blocking query waits for the first put.
         long result = Math.max(index == 0 ? seen.revision : index, known <= seen.revision ? known : 0);
-        if (selected.selected.size() <= MAX_PREFIX_BYTES) {
-            cache.put(selected, new CachedIndex(result, seen.newest, seen.count));
-        }
+        cache.put(selected.cacheKey(), new CachedIndex(result, seen.newest, seen.count, seen.revision));
         return result;
+    }
+
+    /**
+     * Decides about a query whose index is older than the history, which therefore cannot show a deletion. The index of a quiet
+     * prefix is always that old, so its polls must keep waiting: many clients reload whenever the index rises.
+     *
+     * @return the least index of an immediate response; empty if the last read shows that nothing changed until the compaction
+     */
+    synchronized OptionalLong respondsAfterCompaction(Selection selected, long index, long compacted) {
+        CachedIndex last = cache.get(selected.cacheKey());
+        if (last == null) {
+            return OptionalLong.of(compacted);
+        }
+        // A new read is compared with the last one, and raises the index only if they differ.
+        return last.index > index || last.readAt < compacted ? OptionalLong.of(index) : OptionalLong.empty();
     }
 }

@@ -64,8 +64,9 @@ public final class KeyRoutes {
             ConsulRequest request, ByteString key, boolean all, List<KeySelector> keys) {
         boolean keysOnly = request.params().has("keys");
         BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
-        BlockingQueries.Watch watch =
-                all ? KvChangeWatch.ofPrefix(request, key) : KvChangeWatch.ofKey(request, key, keys);
+        BlockingQueries.Watch watch = all
+                ? KvChangeWatch.ofPrefix(request, indexes, selected)
+                : KvChangeWatch.ofKey(request, indexes, selected, keys);
         return BlockingQueries.execute(request, watch, (read, known) -> {
             CompletableFuture<KvEntries> found = keys.size() == 1
                     ? KvEntries.read(request, read, keys.get(0), keysOnly)
@@ -74,11 +75,10 @@ public final class KeyRoutes {
                 if (!all) {
                     entries.keep(key);
                 }
-                long index = Math.max(
-                        entries.modifyIndex(), indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), known));
                 // Clients use the index of a key and its ModifyIndex interchangeably.
-                return render(request, key, entries)
-                        .withIndex(all || entries.all().isEmpty() ? index : entries.modifyIndex());
+                boolean oneKey = !all && !entries.all().isEmpty();
+                long index = indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), oneKey ? 0 : known);
+                return render(request, key, entries).withIndex(Math.max(entries.modifyIndex(), oneKey ? 0 : index));
             });
         });
     }

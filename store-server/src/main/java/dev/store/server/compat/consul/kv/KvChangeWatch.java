@@ -1,15 +1,9 @@
 package dev.store.server.compat.consul.kv;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Event;
-import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
-import dev.store.api.v1.Range;
-import dev.store.api.v1.RangeRequest;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.WatchCanceled;
 import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchGrpc;
@@ -22,51 +16,65 @@ import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The watch behind a blocking query on keys or sessions: waits for the first change after an index. */
 public final class KvChangeWatch implements StreamObserver<WatchResponse> {
-    private final ConsulRequest request;
+    private final Query query;
     private final KeySelector keys;
     private final long index;
     private final CompletableFuture<Long> changed;
-    private final boolean sessions;
 
-    private KvChangeWatch(
-            ConsulRequest request, KeySelector keys, boolean sessions, long index, CompletableFuture<Long> changed) {
-        this.request = request;
+    private record Query(
+            ConsulRequest request, BlockingIndexCache indexes, BlockingIndexCache.Selection selected, boolean sessions) {
+        BlockingQueries.Watch watch(List<KeySelector> parts) {
+            return (index, changed) ->
+                    parts.forEach(keys -> new KvChangeWatch(this, keys, index, changed).watch(index + 1));
+        }
+    }
+
+    private KvChangeWatch(Query query, KeySelector keys, long index, CompletableFuture<Long> changed) {
+        this.query = query;
         this.keys = keys;
         this.index = index;
         this.changed = changed;
-        this.sessions = sessions;
     }
 
     /** Watches a prefix without the sessions under it, whose changes every poll would otherwise read and drop. */
-    static BlockingQueries.Watch ofPrefix(ConsulRequest request, ByteString prefix) {
-        return of(request, CompanionKeys.withoutSessions(prefix));
-    }
-
-    private static BlockingQueries.Watch of(ConsulRequest request, List<KeySelector> parts) {
-        return (index, changed) ->
-                parts.forEach(keys -> new KvChangeWatch(request, keys, false, index, changed).watch(index + 1));
+    static BlockingQueries.Watch ofPrefix(
+            ConsulRequest request, BlockingIndexCache indexes, BlockingIndexCache.Selection prefix) {
+        return new Query(request, indexes, prefix, false).watch(CompanionKeys.withoutSessions(prefix.selected()));
     }
 
     /** Watches one key, whose index may be lower than the revision of its last change. */
-    static BlockingQueries.Watch ofKey(ConsulRequest request, ByteString key, List<KeySelector> parts) {
+    static BlockingQueries.Watch ofKey(
+            ConsulRequest request,
+            BlockingIndexCache indexes,
+            BlockingIndexCache.Selection key,
+            List<KeySelector> parts) {
+        BlockingQueries.Watch watch = new Query(request, indexes, key, false).watch(parts);
         return (index, changed) -> {
-            var unused = request.lockState().seenRevision(request, key, index).whenComplete((seen, failure) -> {
-                if (!changed.isDone()) {
-                    of(request, parts).start(failure == null ? seen : index, changed);
-                }
-            });
+            var unused = request.lockState()
+                    .seenRevision(request, key.selected(), index)
+                    .whenComplete((seen, failure) -> {
+                        if (!changed.isDone()) {
+                            watch.start(failure == null ? seen : index, changed);
+                        }
+                    });
         };
     }
 
-    public static BlockingQueries.Watch ofSessions(ConsulRequest request, KeySelector keys) {
-        return (index, changed) -> new KvChangeWatch(request, keys, true, index, changed).watch(index + 1);
+    public static BlockingQueries.Watch ofSessions(
+            ConsulRequest request,
+            BlockingIndexCache indexes,
+            BlockingIndexCache.Selection sessions,
+            KeySelector keys) {
+        return new Query(request, indexes, sessions, true).watch(List.of(keys));
     }
 
     private void watch(long from) {
+        ConsulRequest request = query.request;
         ClientCall<WatchRequest, WatchResponse> call =
                 request.store().newCall(WatchGrpc.getWatchMethod(), request.options());
         ClientCalls.asyncBidiStreamingCall(call, this)
@@ -84,7 +92,7 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
         for (Event event : response.getEventsList()) {
             // A change of a delay key is not visible to clients.
             if (!CompanionKeys.isDelay(event.getEntry().getKey())
-                    && sessions == event.getEntry().getKey().startsWith(CompanionKeys.SESSIONS)) {
+                    && query.sessions == event.getEntry().getKey().startsWith(CompanionKeys.SESSIONS)) {
                 changed.complete(event.getEntry().getModRevision());
                 return;
             }
@@ -110,31 +118,13 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
         }
     }
 
-    /**
-     * Handles an index that is older than the compaction revision. Later puts show in the mod revisions of the entries.
-     * A later deletion can be missed, but only by a client that has not polled for as long as history is retained.
-     */
     private void resumeAfterCompaction(long compacted) {
-        RangeRequest since = RangeRequest.newBuilder()
-                .setNamespace(request.namespace())
-                .setRead(ReadOptions.newBuilder()
-                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                        .setAtLeastRevision(compacted))
-                .setRange(Range.newBuilder()
-                        .setKeys(keys)
-                        .setKeysOnly(true)
-                        .setMinModRevision(index + 1)
-                        .setLimit(1))
-                .build();
-        var unused = request.call(KVGrpc.getRangeMethod(), since).whenComplete((response, failure) -> {
-            if (failure != null) {
-                changed.completeExceptionally(failure);
-            } else if (response.getResult().getEntriesCount() > 0) {
-                changed.complete(response.getResult().getEntries(0).getModRevision());
-            } else if (!changed.isDone()) {
-                watch(compacted + 1);
-            }
-        });
+        OptionalLong responds = query.indexes.respondsAfterCompaction(query.selected, index, compacted);
+        if (responds.isPresent()) {
+            changed.complete(responds.getAsLong());
+        } else if (!changed.isDone()) {
+            watch(compacted + 1);
+        }
     }
 
     @Override

@@ -161,7 +161,9 @@ public final class SessionRoutes {
         KeySelector keys = all
                 ? CompanionKeys.prefix(key)
                 : KeySelector.newBuilder().setKey(key).build();
-        return BlockingQueries.execute(request, KvChangeWatch.ofSessions(request, keys), (read, known) -> {
+        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
+        BlockingQueries.Watch watch = KvChangeWatch.ofSessions(request, indexes, selected, keys);
+        return BlockingQueries.execute(request, watch, (read, known) -> {
             List<KeyValue> found = new ArrayList<>();
             long[] revision = {0};
             RangeRequest storeRequest = RangeRequest.newBuilder()
@@ -189,9 +191,7 @@ public final class SessionRoutes {
                                 .orElse(0);
                         BlockingIndexCache.ReadSummary seen =
                                 new BlockingIndexCache.ReadSummary(revision[0], newest, found.size());
-                        return ConsulResponse.json(list)
-                                .withIndex(indexes.of(
-                                        new BlockingIndexCache.Selection(request.namespace(), key, all), seen, known));
+                        return ConsulResponse.json(list).withIndex(indexes.of(selected, seen, known));
                     });
         });
     }

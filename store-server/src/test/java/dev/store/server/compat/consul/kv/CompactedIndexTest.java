@@ -1,0 +1,78 @@
+package dev.store.server.compat.consul.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.CompactRequest;
+import dev.store.server.compat.consul.ConsulClient;
+import dev.store.server.compat.consul.ConsulClient.Response;
+import dev.store.server.testing.OneNode;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests blocking queries whose index is older than the history. */
+class CompactedIndexTest extends OneNode {
+    private static final Duration AT_ONCE = Duration.ofMinutes(1);
+
+    private ConsulClient consul;
+    private String prefix;
+
+    @BeforeEach
+    void fill() {
+        consul = new ConsulClient(node().server().clientPort());
+        prefix = "kv/" + node().revision() + "x".repeat(300) + "/";
+        consul.put(prefix + "a", "1");
+        consul.put(prefix + "b", "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"?recurse", "?keys", "a?stale"})
+    void aCompactedDeletionEndsTheWait(String query) {
+        long index = consul.get(prefix + query).index();
+        consul.delete(prefix + "a");
+        compact();
+
+        // The second client finds the first one's read.
+        assertWakes(query, index);
+        assertWakes(query, index);
+    }
+
+    @Test
+    void aMemberThatHasNeverReadThePrefixRaisesTheIndex() {
+        long index = node().revision();
+        consul.delete(prefix + "a");
+        compact();
+
+        assertWakes("?recurse", index);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"?recurse", "a?stale", "absent?stale"})
+    void aQuietQueryKeepsItsIndexAndWaits(String query) {
+        long index = consul.get(prefix + query).index();
+        compact();
+        String poll = prefix + query + "&index=" + index + "&wait=200ms";
+        assertThat(consul.get(poll).index()).isEqualTo(index);
+
+        long startNanos = System.nanoTime();
+        assertThat(consul.get(poll).index()).isEqualTo(index);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+    }
+
+    private void assertWakes(String query, long index) {
+        assertThat(consul.getAsync(prefix + query + "&wait=10m&index=" + index).thenApply(Response::index))
+                .succeedsWithin(AT_ONCE)
+                .matches(later -> later > index);
+    }
+
+    private void compact() {
+        consul.put("kv/other", Long.toString(node().revision()));
+        consul.put("kv/other", Long.toString(node().revision()));
+        node().kv()
+                .compact(CompactRequest.newBuilder()
+                        .setRevision(node().revision())
+                        .build());
+    }
+}
