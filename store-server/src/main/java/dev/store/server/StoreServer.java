@@ -113,8 +113,8 @@ public final class StoreServer implements AutoCloseable {
                         authorizer)
                 .enableTriage(threads)
                 .check(new ReadinessInterceptor(replica::info))
-                .check(new SubscriptionInterceptor(replica::isLeftBehind))
                 .checkMembers(members.guard());
+        grpc.check(new SubscriptionInterceptor(grpc::workClass, replica::isLeftBehind));
         NodeTls tls = members.tls();
         if (tls != null) {
             grpc.enableTls(tls);

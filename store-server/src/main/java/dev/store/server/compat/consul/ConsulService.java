@@ -21,7 +21,9 @@ import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
 import dev.store.server.compat.consul.session.SessionMonitor;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.ClassifiedService;
 import dev.store.server.core.http.ListBody;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.PermissionChecks;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * The HTTP service for {@code /v1/}: dispatches each request to its route handler, and writes the response in Consul's
  * format.
  */
-final class ConsulService implements NonStreamingService {
+final class ConsulService implements NonStreamingService, ClassifiedService {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulService.class);
 
     private static final String PATH = "/v1/";
@@ -72,6 +74,18 @@ final class ConsulService implements NonStreamingService {
         return request.method() == HttpMethod.GET && !oneKey
                 ? ExchangeType.BIDI_STREAMING
                 : NonStreamingService.super.exchangeType(request);
+    }
+
+    @Override
+    public WorkClass workClass(ServiceRequestContext request) {
+        ConsulRoutes.Match found = routes.find(rawPathBelowV1(request));
+        try {
+            return found == null
+                    ? WorkClass.CHANGE
+                    : found.route().classifier().workClass(request.method(), new ConsulQueryParams(request.query()));
+        } catch (ConsulException badQuery) {
+            return WorkClass.CHANGE;
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.LocalLockState;
+import dev.store.server.core.admission.WorkClass;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +30,13 @@ final class StatusRoutes {
 
     void add(ConsulRoutes routes) {
         routes.get("status/leader", request -> members(request).thenApply(StatusRoutes::leader))
+                .as(WorkClass.ADMINISTRATION)
                 .get("status/peers", request -> members(request)
                         .thenApply(members -> ConsulResponse.json(ConsulJson.array(members.stream()
                                 .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
                                 .map(Member::getRaftEndpoint)
                                 .toList()))))
+                .as(WorkClass.ADMINISTRATION)
                 .getPublic("agent/self", StatusRoutes::self)
                 .get("agent/members", request -> members(request).thenApply(members -> list(request, members)))
                 .getPublic("catalog/datacenters", request -> ConsulResponse.json(

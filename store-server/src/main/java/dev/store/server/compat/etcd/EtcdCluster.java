@@ -23,6 +23,7 @@ import dev.store.server.compat.etcd.v3.MemberRemoveRequest;
 import dev.store.server.compat.etcd.v3.MemberRemoveResponse;
 import dev.store.server.compat.etcd.v3.MemberUpdateRequest;
 import dev.store.server.compat.etcd.v3.MemberUpdateResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.read.Reads;
@@ -51,7 +52,7 @@ final class EtcdCluster implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.ETCD)
+        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.ETCD, WorkClass.ADMINISTRATION)
                 .unary(ClusterGrpc.getMemberListMethod(), MethodPermission.anyPermission(), this::memberList)
                 .unary(ClusterGrpc.getMemberAddMethod(), EtcdMethodPermissions.manage(), this::memberAdd)
                 .unary(ClusterGrpc.getMemberPromoteMethod(), EtcdMethodPermissions.manage(), this::memberPromote)

@@ -32,6 +32,7 @@ import dev.store.server.compat.etcd.v3.SnapshotRequest;
 import dev.store.server.compat.etcd.v3.SnapshotResponse;
 import dev.store.server.compat.etcd.v3.StatusRequest;
 import dev.store.server.compat.etcd.v3.StatusResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.read.Reads;
@@ -66,7 +67,7 @@ final class EtcdMaintenance implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD)
+        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.ETCD, WorkClass.ADMINISTRATION)
                 .unary(MaintenanceGrpc.getAlarmMethod(), EtcdMethodPermissions.ALARM, this::alarm)
                 .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
                 .unary(MaintenanceGrpc.getDefragmentMethod(), EtcdMethodPermissions.manage(), this::defragment)

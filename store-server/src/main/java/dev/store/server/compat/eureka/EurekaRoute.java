@@ -1,6 +1,7 @@
 package dev.store.server.compat.eureka;
 
 import com.linecorp.armeria.common.HttpMethod;
+import dev.store.server.core.admission.WorkClass;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,19 +25,25 @@ record EurekaRoute(Operation operation, String name, String id) {
         GET_BY_ID("GET", "instances/*"),
         GET_VIP("GET", "vips/*"),
         GET_SECURE_VIP("GET", "svips/*"),
-        REGISTER("POST", "apps/*"),
-        RENEW("PUT", "apps/*/*"),
-        CANCEL("DELETE", "apps/*/*"),
+        REGISTER("POST", "apps/*", WorkClass.REGISTRATION),
+        RENEW("PUT", "apps/*/*", WorkClass.HEARTBEAT),
+        CANCEL("DELETE", "apps/*/*", WorkClass.ADMINISTRATION),
         SET_OVERRIDE("PUT", "apps/*/*/status"),
-        REMOVE_OVERRIDE("DELETE", "apps/*/*/status"),
+        REMOVE_OVERRIDE("DELETE", "apps/*/*/status", WorkClass.ADMINISTRATION),
         ADD_METADATA("PUT", "apps/*/*/metadata");
 
         private final String method;
+        private final WorkClass work;
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
         private final List<String> pattern;
 
         Operation(String method, String pattern) {
+            this(method, pattern, WorkClass.CHANGE);
+        }
+
+        Operation(String method, String pattern, WorkClass work) {
+            this.work = work;
             this.method = method;
             this.pattern = List.of(pattern.split("/", -1));
         }
@@ -75,6 +82,10 @@ record EurekaRoute(Operation operation, String name, String id) {
 
     private static String segment(List<String> segments, int index) {
         return index < segments.size() ? segments.get(index) : "";
+    }
+
+    WorkClass work() {
+        return operation.work;
     }
 
     boolean isRead() {

@@ -20,9 +20,11 @@ import dev.store.api.v1.AccessKind;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.ClassifiedService;
 import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.ListBody;
@@ -39,7 +41,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The HTTP service for {@code /eureka/}. As in Eureka, responses are XML unless the client accepts JSON. */
-final class EurekaService implements NonStreamingService {
+final class EurekaService implements NonStreamingService, ClassifiedService {
     static final String PATH = "/eureka/";
 
     private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
@@ -81,6 +83,16 @@ final class EurekaService implements NonStreamingService {
         return request.method() == HttpMethod.GET
                 ? ExchangeType.BIDI_STREAMING
                 : NonStreamingService.super.exchangeType(request);
+    }
+
+    @Override
+    public WorkClass workClass(ServiceRequestContext request) {
+        try {
+            return EurekaRoute.of(request.method(), request.path().substring(PATH.length()))
+                    .work();
+        } catch (EurekaException | IllegalArgumentException noRoute) {
+            return WorkClass.CHANGE;
+        }
     }
 
     @Override

@@ -12,13 +12,14 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.QueryParams;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ResolveRequest;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.ApiErrors;
+import dev.store.server.core.http.ClassifiedService;
 import dev.store.server.core.http.ProtoJson;
 import dev.store.server.core.http.RequestTimeouts;
 import io.grpc.CallOptions;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * of the sender, so authorization, limits, audit and metrics are those of gRPC. As in gRPC, a call has no deadline
  * unless the client sets one, and is canceled when the client disconnects.
  */
-public final class JsonApi implements HttpService {
+public final class JsonApi implements ClassifiedService {
     /** The interface name in the audit log and in {@code from_interface}. */
     public static final String INTERFACE = "api";
 
@@ -57,6 +58,12 @@ public final class JsonApi implements HttpService {
     public JsonApi(AdapterCalls store, ApiMethods methods) {
         this.store = store;
         this.methods = methods;
+    }
+
+    @Override
+    public WorkClass workClass(ServiceRequestContext request) {
+        ApiMethod method = methods.find(request.path().substring(ApiErrors.API_PREFIX.length()));
+        return method == null ? WorkClass.CHANGE : store.workClass(method.grpc());
     }
 
     @Override

@@ -281,7 +281,7 @@ public final class Sockets {
                     switch (work) {
                         case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
                         case HEARTBEAT -> capacity() + reserve / 2;
-                        case CHANGE, SUBSCRIPTION -> capacity();
+                        case REGISTRATION, CHANGE, SUBSCRIPTION -> capacity();
                     };
             if (busy < limit) {
                 busy++;

@@ -1,5 +1,6 @@
 package dev.store.server.core.auth;
 
+import dev.store.server.core.admission.WorkClass;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -11,16 +12,12 @@ import io.grpc.ServerServiceDefinition;
  * other handlers.
  *
  * @param mayWrite whether a call can change stored data
+ * @param work decides how long a full member still admits its calls
  * @param <Q> the request type
  * @param <A> the response type
  */
-public record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler, boolean mayWrite)
+public record AuthorizedHandler<Q, A>(ServerCallHandler<Q, A> handler, boolean mayWrite, WorkClass work)
         implements ServerCallHandler<Q, A> {
-    /** Marks the handler of a method that changes nothing. */
-    public AuthorizedHandler(ServerCallHandler<Q, A> handler) {
-        this(handler, false);
-    }
-
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, A> call, Metadata headers) {
         return handler.startCall(call, headers);

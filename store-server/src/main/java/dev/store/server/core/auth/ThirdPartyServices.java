@@ -1,6 +1,8 @@
 package dev.store.server.core.auth;
 
 import com.google.protobuf.Message;
+import dev.store.server.core.admission.WorkClass;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 
@@ -28,15 +30,19 @@ public final class ThirdPartyServices {
                 methodPermission,
                 CallerResolver.of(method.getMethodDescriptor(), via),
                 ResponseCheck.of(method.getMethodDescriptor()));
-        return method.withServerCallHandler(new AuthorizedHandler<>((call, headers) -> AuthorizedCall.start(
+        ServerCallHandler<Message, A> checked = (call, headers) -> AuthorizedCall.start(
                 CallerResolver.authorizer(call),
                 authorized,
                 call,
                 headers,
-                (caller, responses) -> method.getServerCallHandler().startCall(responses, headers))));
+                (caller, responses) -> method.getServerCallHandler().startCall(responses, headers));
+        return method.withServerCallHandler(new AuthorizedHandler<>(checked, false, WorkClass.CHANGE));
     }
 
-    /** Declares a service public: it holds no stored data, and credentials sent to it are ignored. */
+    /**
+     * Declares a service public: it holds no stored data, and credentials sent to it are ignored. Its unary methods are probes, and
+     * count as administration. Its streams count as subscriptions.
+     */
     public static ServerServiceDefinition open(ServerServiceDefinition service) {
         ServerServiceDefinition.Builder open = ServerServiceDefinition.builder(service.getServiceDescriptor());
         service.getMethods().forEach(method -> open.addMethod(open(method)));
@@ -44,7 +50,10 @@ public final class ThirdPartyServices {
     }
 
     private static <Q, A> ServerMethodDefinition<Q, A> open(ServerMethodDefinition<Q, A> method) {
-        return method.withServerCallHandler(new AuthorizedHandler<>(method.getServerCallHandler()));
+        WorkClass work = method.getMethodDescriptor().getType().serverSendsOneMessage()
+                ? WorkClass.ADMINISTRATION
+                : WorkClass.SUBSCRIPTION;
+        return method.withServerCallHandler(new AuthorizedHandler<>(method.getServerCallHandler(), false, work));
     }
 
     /** All services here take protobuf messages. */

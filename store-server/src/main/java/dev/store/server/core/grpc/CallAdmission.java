@@ -12,18 +12,20 @@ import dev.store.server.core.transport.ConnectionRegistry;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.inprocess.InProcessSocketAddress;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +37,6 @@ final class CallAdmission implements ServerInterceptor {
     /** The calls of a connection that are entitled to a reserve. */
     private static final AttributeKey<ReserveShare> SHARE = AttributeKey.valueOf("store-reserve-share");
 
-    /** The methods after which a client sends heartbeats. */
-    private static final Set<String> REGISTRATIONS = Set.of("Register", "Grant", "LeaseGrant");
-
     /** Far fewer than connections, which bring the heartbeats. */
     private static final int MIN_SUBSCRIPTIONS_PER_TURN = 4;
 
@@ -48,7 +47,7 @@ final class CallAdmission implements ServerInterceptor {
     private final Sockets sockets;
     private final OpenCalls calls;
     private final LoadMonitor load;
-    private final Map<String, WorkClass> classes = new ConcurrentHashMap<>();
+    private final Function<MethodDescriptor<?, ?>, WorkClass> classes;
     private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
 
     /** Keeps one connection from taking a whole reserve. */
@@ -69,7 +68,13 @@ final class CallAdmission implements ServerInterceptor {
     }
 
     CallAdmission(
-            ConnectionRegistry connections, ConnectionLimit limit, Sockets sockets, OpenCalls calls, LoadMonitor load) {
+            ConnectionRegistry connections,
+            ConnectionLimit limit,
+            Sockets sockets,
+            OpenCalls calls,
+            LoadMonitor load,
+            Function<MethodDescriptor<?, ?>, WorkClass> classes) {
+        this.classes = classes;
         this.connections = connections;
         this.limit = limit;
         this.sockets = sockets;
@@ -100,7 +105,7 @@ final class CallAdmission implements ServerInterceptor {
         if (connection != null && Lane.of(connection) == Lane.CONTROL) {
             throw new StoreException(ErrorCode.UNIMPLEMENTED, "this connection is for calls between members");
         }
-        WorkClass work = classify(call.getMethodDescriptor(), headers, connection == null);
+        WorkClass work = classify(call.getMethodDescriptor(), headers, isInProcess(call));
         Runnable release;
         try {
             limit.admit(call.getAttributes(), work);
@@ -113,8 +118,7 @@ final class CallAdmission implements ServerInterceptor {
             }
             throw e;
         }
-        if (connection != null
-                && REGISTRATIONS.contains(call.getMethodDescriptor().getBareMethodName())) {
+        if (connection != null && work == WorkClass.REGISTRATION) {
             sockets.reserveForHeartbeats(connection);
         }
         // Unary calls are not paced, so that requests for a lock keep their order.
@@ -128,13 +132,17 @@ final class CallAdmission implements ServerInterceptor {
     }
 
     private WorkClass classify(MethodDescriptor<?, ?> method, Metadata headers, boolean fromAdapter) {
-        WorkClass work = classes.computeIfAbsent(method.getFullMethodName(), WorkClass::ofMethod);
+        WorkClass work = classes.apply(method);
         if (work == WorkClass.ADMINISTRATION && headers.containsKey(PROBE)) {
             return WorkClass.SUBSCRIPTION;
         }
         // An adapter's heartbeat may need reads and writes too.
-        String route = fromAdapter && work == WorkClass.CHANGE ? headers.get(GrpcPort.ROUTE) : null;
-        return route == null ? work : WorkClass.ofRoute(route);
+        String vital = fromAdapter && work == WorkClass.CHANGE ? headers.get(GrpcPort.VITAL_WORK) : null;
+        return vital == null ? work : WorkClass.valueOf(vital);
+    }
+
+    private static boolean isInProcess(ServerCall<?, ?> call) {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress;
     }
 
     /** Takes the room for a call, and returns the action that releases it. */

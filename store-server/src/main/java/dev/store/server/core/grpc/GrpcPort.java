@@ -4,6 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.AuthorizedHandler;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.CallerResolver;
@@ -25,6 +26,7 @@ import dev.store.server.settings.Endpoint;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -41,6 +43,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -67,6 +71,9 @@ public final class GrpcPort {
 
     /** Header with which a protocol adapter of this process names the HTTP request that it serves. */
     public static final Metadata.Key<String> ROUTE = CallerResolver.ROUTE;
+
+    /** Header with which a protocol adapter of this process says that it serves a vital request, and names its class. */
+    static final Metadata.Key<String> VITAL_WORK = Metadata.Key.of("store-work", Metadata.ASCII_STRING_MARSHALLER);
 
     /** In the handler of a peer service, the event loop of the call's connection. */
     public static final Context.Key<EventLoop> MEMBER_LOOP = Context.key("store-member-loop");
@@ -106,6 +113,9 @@ public final class GrpcPort {
     private final List<String> services = new ArrayList<>();
     private final List<ServerServiceDefinition> guarded = new ArrayList<>();
 
+    /** The classes of the public methods, by full name. */
+    private final Map<String, WorkClass> classes = new ConcurrentHashMap<>();
+
     /**
      * Configures the port without opening it.
      *
@@ -123,7 +133,7 @@ public final class GrpcPort {
         // With the default limit, idle connections are closed to make room, and must not hold a slot.
         ConnectionLimit connections =
                 new ConnectionLimit(limitFollowsHeap ? Integer.MAX_VALUE : settings.maxConnections());
-        admission = new CallAdmission(open, connections, sockets, calls, load);
+        admission = new CallAdmission(open, connections, sockets, calls, load, this::workClass);
         load.watch(eventLoops);
         responses = new LargeResponseInterceptor(
                 ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
@@ -268,6 +278,11 @@ public final class GrpcPort {
         return metrics;
     }
 
+    /** The class of work that a public method has declared. */
+    public WorkClass workClass(MethodDescriptor<?, ?> method) {
+        return classes.getOrDefault(method.getFullMethodName(), WorkClass.CHANGE);
+    }
+
     /** The names of the public services that were added. */
     public List<String> services() {
         return List.copyOf(services);
@@ -296,7 +311,9 @@ public final class GrpcPort {
         AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
         for (var method : service.getMethods()) {
-            if (method.getServerCallHandler() instanceof AuthorizedHandler<?, ?> handler && handler.mayWrite()) {
+            AuthorizedHandler<?, ?> handler = (AuthorizedHandler<?, ?>) method.getServerCallHandler();
+            classes.put(method.getMethodDescriptor().getFullMethodName(), handler.work());
+            if (handler.mayWrite()) {
                 responses.addWrite(method.getMethodDescriptor());
             }
         }

@@ -2,6 +2,7 @@ package dev.store.server.core.grpc;
 
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ClientCertificateFilter;
 import dev.store.server.core.auth.TlsIndicator;
@@ -48,6 +49,7 @@ public final class LocalChannel implements AutoCloseable {
      * @param credential the value of an {@code authorization} header; null if there is none
      * @param via the interface name, for the audit log and for the records that the request writes
      * @param route the operation in the adapter's protocol; it must not contain secrets
+     * @param work the class of that operation
      * @param traceParent the W3C trace parent header, if any
      * @param traceState the W3C trace state header, if any
      */
@@ -56,6 +58,7 @@ public final class LocalChannel implements AutoCloseable {
             @Nullable String credential,
             String via,
             String route,
+            WorkClass work,
             @Nullable String traceParent,
             @Nullable String traceState) {
         /** Omits the credential. */
@@ -116,6 +119,7 @@ public final class LocalChannel implements AutoCloseable {
         headers.put(GrpcPort.CLIENT_ADDRESS, client.peer().address());
         headers.put(GrpcPort.INTERFACE, client.via());
         headers.put(GrpcPort.ROUTE, client.route());
+        putIfPresent(headers, GrpcPort.VITAL_WORK, client.work().isVital() ? client.work().name() : null);
         return headers;
     }
 

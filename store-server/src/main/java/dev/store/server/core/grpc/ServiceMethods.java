@@ -3,6 +3,7 @@ package dev.store.server.core.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.AuditedCall;
 import dev.store.server.core.auth.AuthorizedCall;
 import dev.store.server.core.auth.AuthorizedHandler;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 public final class ServiceMethods {
     private final ServiceDescriptor generated;
     private final String via;
+    private final WorkClass work;
     private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
 
     /** Handles a unary request. A thrown exception is treated like a failed future. */
@@ -56,13 +58,31 @@ public final class ServiceMethods {
     }
 
     /**
-     * Starts a service with no methods bound.
+     * Starts a service with no methods bound. Its methods are {@linkplain WorkClass#CHANGE changes}, unless {@link #as} says otherwise.
      *
      * @param via the interface that it belongs to, see {@link Caller}
      */
     public ServiceMethods(ServiceDescriptor generated, String via) {
+        this(generated, via, WorkClass.CHANGE);
+    }
+
+    /** Starts a service whose methods have another class of work. */
+    public ServiceMethods(ServiceDescriptor generated, String via, WorkClass work) {
         this.generated = generated;
         this.via = via;
+        this.work = work;
+    }
+
+    /** Declares the class of work of the method that was added last. */
+    public ServiceMethods as(WorkClass other) {
+        methods.add(reclassified(methods.remove(methods.size() - 1), other));
+        return this;
+    }
+
+    private static <Q, A> ServerMethodDefinition<Q, A> reclassified(
+            ServerMethodDefinition<Q, A> method, WorkClass work) {
+        AuthorizedHandler<Q, A> bound = (AuthorizedHandler<Q, A>) method.getServerCallHandler();
+        return method.withServerCallHandler(new AuthorizedHandler<>(bound.handler(), bound.mayWrite(), work));
     }
 
     /** Adds a unary method. */
@@ -158,7 +178,7 @@ public final class ServiceMethods {
                     : AuthorizedCall.start(authorizer, authorized, call, headers, serve);
         };
         boolean mayWrite = rule.auditCategory() != MethodPermission.AuditCategory.NEVER;
-        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>(checked, mayWrite)));
+        methods.add(ServerMethodDefinition.create(method, new AuthorizedHandler<>(checked, mayWrite, work)));
         return this;
     }
 

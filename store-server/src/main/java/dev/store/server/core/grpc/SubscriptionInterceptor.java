@@ -2,23 +2,23 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.WorkClass;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthGrpc;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 
 /** Rejects new subscriptions while the cluster makes progress without this member, because they would get no updates. */
 public final class SubscriptionInterceptor implements ServerInterceptor {
-
-    /** The methods that stream changes. The watch of gRPC's health service is about the node itself. */
-    private static final Pattern SUBSCRIPTION =
-            Pattern.compile("(?!grpc\\.).*/(Watch.*|Observe.*|Subscribe|.*AggregatedResources)");
-
+    private final Function<MethodDescriptor<?, ?>, WorkClass> classes;
     private final BooleanSupplier leftBehind;
 
-    public SubscriptionInterceptor(BooleanSupplier leftBehind) {
+    public SubscriptionInterceptor(Function<MethodDescriptor<?, ?>, WorkClass> classes, BooleanSupplier leftBehind) {
+        this.classes = classes;
         this.leftBehind = leftBehind;
     }
 
@@ -31,12 +31,16 @@ public final class SubscriptionInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (leftBehind.getAsBoolean()
-                && SUBSCRIPTION
-                        .matcher(call.getMethodDescriptor().getFullMethodName())
-                        .matches()) {
+        if (leftBehind.getAsBoolean() && streamsChanges(call.getMethodDescriptor())) {
             throw leftBehind();
         }
         return next.startCall(call, headers);
+    }
+
+    /** The watch of gRPC's health service is about the node itself. */
+    private boolean streamsChanges(MethodDescriptor<?, ?> method) {
+        return classes.apply(method) == WorkClass.SUBSCRIPTION
+                && !method.getType().serverSendsOneMessage()
+                && !HealthGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 }

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import dev.store.raft.Replica;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
@@ -34,9 +35,9 @@ public final class HealthProbes implements HttpAdapter {
 
     @Override
     public void open(Routes routes, AdapterCalls store) {
-        routes.addPublic("/livez", probe("livez", ProbeState::liveness))
-                .addPublic("/startupz", probe("startupz", ProbeState::startup))
-                .addPublic("/readyz", probe("readyz", this::readiness));
+        routes.addPublic("/livez", WorkClass.ADMINISTRATION, probe("livez", ProbeState::liveness))
+                .addPublic("/startupz", WorkClass.ADMINISTRATION, probe("startupz", ProbeState::startup))
+                .addPublic("/readyz", WorkClass.ADMINISTRATION, probe("readyz", this::readiness));
     }
 
     /** The side of a conflict between two histories that has a leader keeps serving. */

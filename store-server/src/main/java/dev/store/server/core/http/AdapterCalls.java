@@ -10,6 +10,7 @@ import dev.store.api.v1.LoginResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.LocalChannel;
@@ -36,13 +37,14 @@ public final class AdapterCalls implements AutoCloseable {
     private static final String HTTP = "http";
 
     private static final AttributeKey<String> INTERFACE = AttributeKey.valueOf("store-interface");
+    private static final AttributeKey<WorkClass> WORK = AttributeKey.valueOf("store-work");
     private static final int LIMIT_SECONDS = 10;
 
     private final LocalChannel channel;
-    private final Authorizer authorizer;
+    private final GrpcPort grpc;
 
     AdapterCalls(GrpcPort grpc) throws IOException {
-        authorizer = grpc.authorizer();
+        this.grpc = grpc;
         channel = new LocalChannel(grpc);
     }
 
@@ -87,7 +89,12 @@ public final class AdapterCalls implements AutoCloseable {
 
     /** The authorizer of the calls. */
     Authorizer authorizer() {
-        return authorizer;
+        return grpc.authorizer();
+    }
+
+    /** The class of work of a method, which a route that merely forwards to it has too. */
+    public WorkClass workClass(MethodDescriptor<?, ?> method) {
+        return grpc.workClass(method);
     }
 
     /** The IP address that a request came from. */
@@ -134,6 +141,11 @@ public final class AdapterCalls implements AutoCloseable {
         request.setAttr(INTERFACE, via);
     }
 
+    /** Notes the class of a request, which the calls on its behalf inherit. */
+    static void setWorkClass(ServiceRequestContext request, WorkClass work) {
+        request.setAttr(WORK, work);
+    }
+
     private static String via(ServiceRequestContext request) {
         return Objects.requireNonNullElse(request.attr(INTERFACE), HTTP);
     }
@@ -151,6 +163,7 @@ public final class AdapterCalls implements AutoCloseable {
                 headers.get(HttpHeaderNames.AUTHORIZATION),
                 via(request),
                 route(request),
+                Objects.requireNonNullElse(request.attr(WORK), WorkClass.CHANGE),
                 headers.get("traceparent"),
                 headers.get("tracestate"));
     }

@@ -10,6 +10,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
 import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.core.transport.HandoverPort;
@@ -153,7 +154,7 @@ public final class HttpPort {
                 // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
         Routes routes = new Routes(builder, calls, new RequestAdmission(grpc.sockets(), grpc.load()))
-                .addPublic("/health", health());
+                .addPublic("/health", WorkClass.ADMINISTRATION, health());
         builder.decorator(service -> new OriginFilter(service, hosts, path -> chosen || routes.allowsOwnPages(path)));
         decorators.forEach(builder::decorator);
         builder.decorator(RequestMemory::new);

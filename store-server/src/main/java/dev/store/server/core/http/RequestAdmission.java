@@ -7,22 +7,38 @@ import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.admission.Sockets;
 import dev.store.server.core.admission.WorkClass;
 import io.netty.channel.Channel;
+import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
-/** Limits the HTTP requests in flight. Heartbeats and administration each have their own limit, so blocking queries cannot crowd them out. */
+/**
+ * Limits the HTTP requests in flight. Any class of work may fill the limit. Each class above subscriptions also has a reserve, so
+ * blocking queries cannot crowd it out.
+ */
 final class RequestAdmission {
     static final int MAX_IN_FLIGHT = 10_000;
-    private static final int MAX_ADMINISTRATION = 1_000;
 
     private final Sockets sockets;
     private final LoadMonitor load;
-    private final Map<WorkClass, AtomicInteger> inFlight = new ConcurrentHashMap<>();
+    private final Semaphore shared = new Semaphore(MAX_IN_FLIGHT);
+    private final Map<WorkClass, Semaphore> reserves = new EnumMap<>(WorkClass.class);
 
     RequestAdmission(Sockets sockets, LoadMonitor load) {
         this.sockets = sockets;
         this.load = load;
+        for (WorkClass work : WorkClass.values()) {
+            reserves.put(work, new Semaphore(reserve(work)));
+        }
+    }
+
+    private static int reserve(WorkClass work) {
+        return switch (work) {
+            case HEARTBEAT -> MAX_IN_FLIGHT;
+            case ADMINISTRATION, REGISTRATION, CHANGE -> MAX_IN_FLIGHT / 10;
+            case MEMBER, SUBSCRIPTION -> 0;
+        };
     }
 
     /**
@@ -30,28 +46,38 @@ final class RequestAdmission {
      *
      * @throws StoreException with {@code OVERLOADED} if there is no room
      */
-    void admit(ServiceRequestContext context) {
-        WorkClass work = WorkClass.ofRoute(context.method() + " " + context.path());
-        Channel connection = context.log().partial().channel();
-        AtomicInteger count = inFlight.computeIfAbsent(work, first -> new AtomicInteger());
-        int max = work == WorkClass.ADMINISTRATION ? MAX_ADMINISTRATION : MAX_IN_FLIGHT;
+    void admit(ServiceRequestContext context, WorkClass work) {
+        Runnable release;
         try {
-            if (count.incrementAndGet() > max) {
-                throw new StoreException(
-                        ErrorCode.OVERLOADED, "calls in flight: more than " + max + " (expected: at most " + max + ")");
-            }
-            sockets.beginHttp(connection, work);
+            release = acquire(context.log().partial().channel(), work);
         } catch (StoreException e) {
-            count.decrementAndGet();
             load.noteRefusal(e);
             if (work == WorkClass.HEARTBEAT) {
                 load.noteBacklog();
             }
             throw e;
         }
-        var unused = context.log().whenComplete().thenRun(() -> {
-            count.decrementAndGet();
+        var unused = context.log().whenComplete().thenRun(release);
+    }
+
+    /** Takes the room for a request, and returns the action that releases it. */
+    private Runnable acquire(@Nullable Channel connection, WorkClass work) {
+        Semaphore reserve = Objects.requireNonNull(reserves.get(work));
+        Semaphore room = reserve.tryAcquire() ? reserve : shared.tryAcquire() ? shared : null;
+        if (room == null) {
+            throw new StoreException(
+                    ErrorCode.OVERLOADED,
+                    "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT + ")");
+        }
+        try {
+            sockets.beginHttp(connection, work);
+        } catch (StoreException e) {
+            room.release();
+            throw e;
+        }
+        return () -> {
+            room.release();
             sockets.end(connection);
-        });
+        };
     }
 }

@@ -13,9 +13,11 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.core.admission.WorkClass;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -39,10 +41,11 @@ public final class Routes {
     }
 
     /** Adds a path that needs a cluster-wide permission. */
-    public Routes add(String path, AccessKind kind, AccessAction action, HttpService service) {
+    public Routes add(String path, WorkClass work, AccessKind kind, AccessAction action, HttpService service) {
         RequiredPermission required = RequiredPermission.of(kind, action);
         return add(
                 path,
+                work,
                 (context, request) -> HttpResponse.of(calls.authorize(context, required)
                         .handle((caller, failure) -> failure == null
                                 ? served(service, context, request)
@@ -59,7 +62,12 @@ public final class Routes {
 
     /** Adds a path that anyone may request, because its responses hold no stored data. */
     public Routes addPublic(String path, HttpService service) {
-        return add(path, service.decorate((delegate, context, request) -> {
+        return addPublic(path, WorkClass.CHANGE, service);
+    }
+
+    /** Like the other overload, with another class of work. */
+    public Routes addPublic(String path, WorkClass work, HttpService service) {
+        return add(path, work, service.decorate((delegate, context, request) -> {
             PermissionChecks.declarePublic(context);
             return delegate.serve(context, request);
         }));
@@ -67,18 +75,23 @@ public final class Routes {
 
     /** Adds a path that is authorized by the {@link AdapterCalls} it makes, see {@link PermissionChecks}. */
     public Routes add(String path, HttpService service) {
-        server.service("exact:" + path, service.decorate(this::guard));
+        return add(path, WorkClass.CHANGE, service);
+    }
+
+    private Routes add(String path, WorkClass work, HttpService service) {
+        server.service("exact:" + path, guarded(service, request -> work));
         paths.add(path);
         return this;
     }
 
     /**
-     * Adds all paths that begin with a prefix, which ends with a slash.
+     * Adds all paths that begin with a prefix, which ends with a slash. Their class of work is {@link WorkClass#CHANGE}, unless the
+     * service is a {@link ClassifiedService}.
      *
      * @param via the name of the interface in the audit log and in {@code from_interface}
      */
     public Routes addBelow(String prefix, String via, HttpService service) {
-        server.service("prefix:" + prefix, service.decorate(this::guard).decorate((guarded, context, request) -> {
+        server.service("prefix:" + prefix, guarded(service).decorate((guarded, context, request) -> {
             AdapterCalls.setInterface(context, via);
             return guarded.serve(context, request);
         }));
@@ -89,7 +102,7 @@ public final class Routes {
     /** Fails the requests for a path, or for all paths below one that ends with a slash. Anyone may see the error. */
     public void refuse(String path, StoreException error) {
         HttpService refusal = (context, request) -> ApiErrors.refusal(context, error);
-        server.service((path.endsWith("/") ? "prefix:" : "exact:") + path, refusal.decorate(this::guard));
+        server.service((path.endsWith("/") ? "prefix:" : "exact:") + path, guarded(refusal));
     }
 
     /** Lets pages of the node's own origin request the paths with this prefix on every port, see {@link OriginFilter}. */
@@ -116,7 +129,7 @@ public final class Routes {
                 request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html")
                         ? redirectTo(location)
                         : notFound(context);
-        server.service("exact:" + path, service.decorate(this::guard));
+        server.service("exact:" + path, guarded(service));
         return this;
     }
 
@@ -131,7 +144,7 @@ public final class Routes {
     /** Adds the 404 response for all other paths. Call it last. */
     void close() {
         HttpService nowhere = (context, request) -> notFound(context);
-        server.service("prefix:/", nowhere.decorate(this::guard));
+        server.service("prefix:/", guarded(nowhere));
     }
 
     private HttpResponse notFound(ServiceRequestContext context) {
@@ -140,12 +153,23 @@ public final class Routes {
                 "path: " + context.path() + " (expected: one of " + String.join(", ", paths) + ")");
     }
 
-    private HttpResponse guard(HttpService service, ServiceRequestContext context, HttpRequest request)
+    private HttpService guarded(HttpService service) {
+        return service instanceof ClassifiedService classified
+                ? guarded(service, classified::workClass)
+                : guarded(service, request -> WorkClass.CHANGE);
+    }
+
+    private HttpService guarded(HttpService service, Function<ServiceRequestContext, WorkClass> work) {
+        return service.decorate((delegate, context, request) -> guard(delegate, work.apply(context), context, request));
+    }
+
+    private HttpResponse guard(HttpService service, WorkClass work, ServiceRequestContext context, HttpRequest request)
             throws Exception {
         // Stop browsers from guessing the content type.
         context.mutateAdditionalResponseHeaders(headers -> headers.set("x-content-type-options", "nosniff"));
+        AdapterCalls.setWorkClass(context, work);
         try {
-            admission.admit(context);
+            admission.admit(context, work);
         } catch (StoreException e) {
             return ApiErrors.refusal(context, e);
         }

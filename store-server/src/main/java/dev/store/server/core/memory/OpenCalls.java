@@ -107,7 +107,7 @@ public final class OpenCalls {
             case MEMBER -> Long.MAX_VALUE;
             // One stream for each connection that the heap allows.
             case HEARTBEAT -> heapLimitBytes / 4;
-            case ADMINISTRATION, CHANGE -> heapLimitBytes / 32;
+            case ADMINISTRATION, REGISTRATION, CHANGE -> heapLimitBytes / 32;
             case SUBSCRIPTION -> 0;
         };
     }

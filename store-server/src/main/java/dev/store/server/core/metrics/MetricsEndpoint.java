@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.raft.Replica;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.CallMetrics;
 import dev.store.server.core.grpc.NodeStatusReporter;
@@ -57,6 +58,7 @@ public final class MetricsEndpoint implements HttpAdapter {
     public void open(Routes routes, AdapterCalls store) {
         routes.add(
                 "/metrics",
+                WorkClass.ADMINISTRATION,
                 AccessKind.ACCESS_KIND_CLUSTER,
                 AccessAction.ACCESS_ACTION_READ,
                 (context, request) -> request.method() == HttpMethod.GET

@@ -2,6 +2,7 @@ package dev.store.server.core.watch;
 
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.MethodDescriptor;
@@ -66,6 +67,7 @@ public final class WatchBinding<Q extends Message> {
                                 .build(),
                         methodPermission,
                         this::open)
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

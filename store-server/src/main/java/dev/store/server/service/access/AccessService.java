@@ -47,6 +47,7 @@ import dev.store.server.core.access.RoleDeletion;
 import dev.store.server.core.access.TokenCreation;
 import dev.store.server.core.access.TokenSecrets;
 import dev.store.server.core.access.UserChange;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
@@ -84,7 +85,7 @@ final class AccessService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(AccessGrpc.getServiceDescriptor(), Caller.STORE)
+        return new ServiceMethods(AccessGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
                 .unary(AccessGrpc.getLoginMethod(), MethodPermission.login(), this::login)
                 .unary(
                         AccessGrpc.getChangePasswordMethod(),

@@ -14,6 +14,7 @@ import dev.store.api.v1.ConfigSetRetentionResponse;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.service.configuration.publish.ConfigContext;
@@ -176,7 +177,8 @@ final class ConfigService implements BindableService {
                 .open(
                         ServiceMethods.encoded(ConfigGrpc.getSubscribeMethod()),
                         ConfigPermissions.SUBSCRIBE,
-                        this::subscribe);
+                        this::subscribe)
+                .as(WorkClass.SUBSCRIPTION);
     }
 
     private CompletableFuture<ConfigListGraysResponse> listGrays(Caller caller, ConfigListGraysRequest request) {

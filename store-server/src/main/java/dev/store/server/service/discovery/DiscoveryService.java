@@ -34,6 +34,7 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.ReadFilter;
@@ -101,12 +102,14 @@ final class DiscoveryService {
                         DiscoveryGrpc.getRegisterMethod(),
                         MethodPermission.writes(DiscoveryService::authorizeRegistration),
                         this::register)
+                .as(WorkClass.REGISTRATION)
                 .unary(
                         DiscoveryGrpc.getDeregisterMethod(),
                         MethodPermission.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::deregister)
+                .as(WorkClass.ADMINISTRATION)
                 .unary(
                         DiscoveryGrpc.getUpdateInstanceMethod(),
                         MethodPermission.write(
@@ -114,16 +117,19 @@ final class DiscoveryService {
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateInstance)
                 .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, (caller, request) -> beat(caller, request, false))
+                .as(WorkClass.HEARTBEAT)
                 .pipelined(DiscoveryGrpc.getHeartbeatStreamMethod(), BEATS, MAX_HEARTBEATS_IN_FLIGHT, () -> {
                     Heartbeats.Cadence cadence = new Heartbeats.Cadence();
                     return (caller, request) -> beat(caller, request, cadence.next());
                 })
+                .as(WorkClass.HEARTBEAT)
                 .unary(
                         DiscoveryGrpc.getUpdateCheckMethod(),
                         MethodPermission.write(
                                 AccessKind.ACCESS_KIND_SERVICES,
                                 request -> NameRange.of(request.getRef().getService())),
                         this::updateCheck)
+                .as(WorkClass.HEARTBEAT)
                 .unary(
                         DiscoveryGrpc.getSetPolicyMethod(),
                         MethodPermission.manage(
@@ -152,6 +158,7 @@ final class DiscoveryService {
                         (caller, request, call) -> new SingleSubscriptionStream(
                                         call, executor, new SlowConsumerDetector(System::nanoTime))
                                 .start(stream -> watches.open(caller, request, stream)))
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

@@ -12,6 +12,7 @@ import dev.store.api.v1.WatchEventsRequest;
 import dev.store.api.v1.WatchEventsResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
@@ -58,6 +59,7 @@ final class EventsService implements BindableService {
                         MethodPermission.<WatchEventsRequest>reads((permissions, caller, request) ->
                                 EventSelection.authorize(permissions, caller.namespace(), request.getFilter())),
                         this::watch)
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

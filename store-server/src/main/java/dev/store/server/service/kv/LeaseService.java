@@ -28,6 +28,7 @@ import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.TimeToLiveReply;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.VisibleLeases;
@@ -66,12 +67,15 @@ public final class LeaseService implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(LeaseGrpc.getGrantMethod(), MethodPermission.writeLeases(), this::grant)
+                .as(WorkClass.REGISTRATION)
                 .unary(LeaseGrpc.getRevokeMethod(), MethodPermission.writeLeases(), this::revoke)
+                .as(WorkClass.ADMINISTRATION)
                 .pipelined(
                         LeaseGrpc.getKeepAliveMethod(),
                         MethodPermission.writeLeases(),
                         MAX_KEEP_ALIVES_IN_FLIGHT,
                         this::keepAlive)
+                .as(WorkClass.HEARTBEAT)
                 .unary(LeaseGrpc.getTimeToLiveMethod(), MethodPermission.readLeases(), this::timeToLive)
                 .unary(LeaseGrpc.getListMethod(), MethodPermission.readLeases(), this::list)
                 .bound();

@@ -16,6 +16,7 @@ import dev.store.api.v1.ObserveLockResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
@@ -46,11 +47,15 @@ final class LockService implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LocksGrpc.getServiceDescriptor(), Caller.STORE)
                 .serve(LocksGrpc.getLockMethod(), write(request -> request.getName()), this::lock)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(LocksGrpc.getUnlockMethod(), write(request -> request.getName()), holds::unlock)
+                .as(WorkClass.ADMINISTRATION)
                 .unary(LocksGrpc.getVerifyMethod(), read(request -> request.getName()), reads::verify)
                 .unary(LocksGrpc.getRenewLockMethod(), write(request -> request.getName()), holds::renew)
+                .as(WorkClass.HEARTBEAT)
                 .unary(LocksGrpc.getProclaimMethod(), write(request -> request.getName()), holds::proclaim)
                 .serve(LocksGrpc.getObserveLockMethod(), read(request -> request.getName()), this::observe)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(LocksGrpc.getDescribeLockMethod(), read(request -> request.getName()), reads::describe)
                 .unary(
                         LocksGrpc.getListLocksMethod(),
@@ -58,10 +63,13 @@ final class LockService implements BindableService {
                                 AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
                         reads::list)
                 .serve(LocksGrpc.getEnterBarrierMethod(), write(request -> request.getName()), this::enterBarrier)
+                .as(WorkClass.SUBSCRIPTION)
                 .serve(LocksGrpc.getLeaveBarrierMethod(), write(request -> request.getName()), this::leaveBarrier)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(LocksGrpc.getCreateLatchMethod(), write(request -> request.getName()), latches::create)
                 .unary(LocksGrpc.getCountDownMethod(), write(request -> request.getName()), latches::countDown)
                 .serve(LocksGrpc.getAwaitLatchMethod(), read(request -> request.getName()), this::awaitLatch)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(LocksGrpc.getDeleteLatchMethod(), write(request -> request.getName()), latches::delete)
                 .bound();
     }

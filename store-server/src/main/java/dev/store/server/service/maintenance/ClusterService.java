@@ -18,6 +18,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -41,7 +42,7 @@ public final class ClusterService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.STORE)
+        return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
                 .unary(ClusterGrpc.getMembersMethod(), MethodPermission.anyPermission(), this::members)
                 .unary(
                         ClusterGrpc.getAddLearnerMethod(),

@@ -18,6 +18,7 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView.ContentHash;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.grpc.ResponseHeaders;
@@ -62,7 +63,7 @@ public final class MaintenanceService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE)
+        return new ServiceMethods(MaintenanceGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
                 .unary(MaintenanceGrpc.getStatusMethod(), MethodPermission.anyPermission(), this::status)
                 .unary(
                         MaintenanceGrpc.getClusterStatusMethod(),

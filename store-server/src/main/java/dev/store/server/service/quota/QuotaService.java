@@ -21,6 +21,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.QuotaRecord;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ResponseHeaders;
@@ -67,7 +68,7 @@ final class QuotaService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return new ServiceMethods(QuotasGrpc.getServiceDescriptor(), Caller.STORE)
+        return new ServiceMethods(QuotasGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
                 .unary(
                         QuotasGrpc.getSetQuotaMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE),

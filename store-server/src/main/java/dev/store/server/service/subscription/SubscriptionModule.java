@@ -5,6 +5,7 @@ import dev.store.api.v1.SubscribeRequest;
 import dev.store.api.v1.SubscribeResponse;
 import dev.store.api.v1.SubscriptionsGrpc;
 import dev.store.raft.Caller;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.EncodedMarshaller;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -49,6 +50,7 @@ public final class SubscriptionModule implements ServerModule {
                                 method,
                                 MethodPermission.anyPermission(),
                                 (caller, call) -> start(new MultiplexedStream(call, caller, shared)))
+                .as(WorkClass.SUBSCRIPTION)
                         .bound());
     }
 

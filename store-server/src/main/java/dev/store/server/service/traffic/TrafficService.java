@@ -16,6 +16,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.ResponseHeaders;
@@ -88,6 +89,7 @@ final class TrafficService {
                         TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> new SingleSubscriptionStream(
                                         call, executor, null)
                                 .start(stream -> watch(caller, request, stream)))
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

@@ -24,6 +24,7 @@ import dev.store.server.compat.consul.request.ConsulPermissions;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.InstanceIdLookup;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import java.util.List;
@@ -52,7 +53,9 @@ final class AgentWrites {
 
     void add(ConsulRoutes routes) {
         routes.put("agent/service/register", AgentWrites::register)
+                .as(WorkClass.REGISTRATION)
                 .put("agent/service/deregister/", AgentWrites::deregister)
+                .as(WorkClass.ADMINISTRATION)
                 .put("agent/service/maintenance/", AgentWrites::serviceMaintenance)
                 .put("agent/maintenance", AgentWrites::nodeMaintenance)
                 .put("agent/check/register", AgentWrites::registerCheck)
@@ -63,10 +66,15 @@ final class AgentWrites {
                             registrar ->
                                     registrar.removeCheck(registrar.lookup().ownerOf(id), id));
                 })
+                .as(WorkClass.ADMINISTRATION)
                 .put("agent/check/pass/", request -> report(request, HealthStatus.HEALTH_STATUS_PASSING))
+                .as(WorkClass.HEARTBEAT)
                 .put("agent/check/warn/", request -> report(request, HealthStatus.HEALTH_STATUS_WARNING))
+                .as(WorkClass.HEARTBEAT)
                 .put("agent/check/fail/", request -> report(request, HealthStatus.HEALTH_STATUS_CRITICAL))
-                .put("agent/check/update/", this::update);
+                .as(WorkClass.HEARTBEAT)
+                .put("agent/check/update/", this::update)
+                .as(WorkClass.HEARTBEAT);
     }
 
     /** Runs a write whose service is known only after a lookup. */

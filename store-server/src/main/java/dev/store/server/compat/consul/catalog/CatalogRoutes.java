@@ -17,6 +17,7 @@ import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
 import dev.store.server.compat.consul.request.ServiceReads;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.http.JsonChunks;
@@ -57,6 +58,7 @@ public final class CatalogRoutes {
                 .get("catalog/node-services/", request -> node(request, true))
                 .put("catalog/register", CatalogWrites::register)
                 .put("catalog/deregister", CatalogWrites::deregister)
+                .as(WorkClass.ADMINISTRATION)
                 .get(
                         "health/service/",
                         request -> service(request, "health", FilterType.HEALTH, ConsulInstanceJson::health))

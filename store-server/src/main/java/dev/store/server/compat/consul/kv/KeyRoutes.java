@@ -17,6 +17,7 @@ import dev.store.server.compat.consul.protocol.PercentDecoder;
 import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.core.admission.WorkClass;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,8 +33,15 @@ public final class KeyRoutes {
 
     public void add(ConsulRoutes routes) {
         routes.add("kv/", EnumSet.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.DELETE), this::handle)
+                .as(KeyRoutes::workClass)
                 .add("kv", EnumSet.of(HttpMethod.GET, HttpMethod.DELETE), this::handle)
                 .put("txn", KeyTxn::handle);
+    }
+
+    private static WorkClass workClass(HttpMethod method, ConsulQueryParams params) {
+        return method == HttpMethod.PUT && params.has("release")
+                ? WorkClass.ADMINISTRATION
+                : ConsulRoutes.changeOrBlockingQuery(method, params);
     }
 
     private CompletableFuture<ConsulResponse> handle(ConsulRequest request) {

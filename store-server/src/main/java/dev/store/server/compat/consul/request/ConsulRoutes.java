@@ -1,7 +1,9 @@
 package dev.store.server.compat.consul.request;
 
 import com.linecorp.armeria.common.HttpMethod;
+import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.PermissionChecks;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -19,7 +21,13 @@ public final class ConsulRoutes {
         CompletableFuture<ConsulResponse> handle(ConsulRequest request);
     }
 
-    public record Route(Set<HttpMethod> methods, Handler handler) {}
+    /** Decides the class of work of a route's request. */
+    @FunctionalInterface
+    public interface Classifier {
+        WorkClass workClass(HttpMethod method, ConsulQueryParams params);
+    }
+
+    public record Route(Set<HttpMethod> methods, Handler handler, Classifier classifier) {}
 
     /**
      * A matched route.
@@ -29,6 +37,7 @@ public final class ConsulRoutes {
     public record Match(Route route, String pathSuffix) {}
 
     private final Map<String, Route> routes = new HashMap<>();
+    private String lastPath = "";
 
     public ConsulRoutes get(String path, Handler handler) {
         return add(path, EnumSet.of(HttpMethod.GET), handler);
@@ -47,7 +56,24 @@ public final class ConsulRoutes {
     }
 
     public ConsulRoutes add(String path, Set<HttpMethod> methods, Handler handler) {
-        routes.put(path, new Route(methods, handler));
+        routes.put(path, new Route(methods, handler, ConsulRoutes::changeOrBlockingQuery));
+        lastPath = path;
+        return this;
+    }
+
+    /** The class of a route that declares none. */
+    public static WorkClass changeOrBlockingQuery(HttpMethod method, ConsulQueryParams params) {
+        return method == HttpMethod.GET && params.index() > 0 ? WorkClass.SUBSCRIPTION : WorkClass.CHANGE;
+    }
+
+    /** Declares the class of work of the route that was added last. */
+    public ConsulRoutes as(WorkClass work) {
+        return as((method, params) -> work);
+    }
+
+    /** Like the other overload, for a class that depends on the request. */
+    public ConsulRoutes as(Classifier classifier) {
+        routes.computeIfPresent(lastPath, (path, route) -> new Route(route.methods, route.handler, classifier));
         return this;
     }
 

@@ -26,6 +26,7 @@ import dev.store.server.compat.consul.request.BlockingQueries;
 import dev.store.server.compat.consul.request.ConsulBackend;
 import dev.store.server.compat.consul.request.ConsulRequest;
 import dev.store.server.compat.consul.request.ConsulRoutes;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.PermissionChecks;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,11 @@ public final class SessionRoutes {
 
     public void add(ConsulRoutes routes) {
         routes.put("session/create", this::create)
+                .as(WorkClass.REGISTRATION)
                 .put("session/renew/", this::renew)
+                .as(WorkClass.HEARTBEAT)
                 .put("session/destroy/", SessionDestruction::handle)
+                .as(WorkClass.ADMINISTRATION)
                 .get("session/list", request -> list(request, CompanionKeys.SESSIONS, true, session -> true))
                 .get("session/info/", this::info)
                 .get("session/node/", request -> {

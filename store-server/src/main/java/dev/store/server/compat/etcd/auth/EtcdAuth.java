@@ -44,6 +44,7 @@ import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ModeChange;
 import dev.store.server.core.access.StoredAccount;
 import dev.store.server.core.access.UserChange;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -74,7 +75,7 @@ public final class EtcdAuth implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD)
+        ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD, WorkClass.ADMINISTRATION)
                 .unary(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
                 .unary(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
                 .unary(AuthGrpc.getAuthStatusMethod(), MethodPermission.open(), this::status)

@@ -23,6 +23,7 @@ import dev.store.server.compat.etcd.v3.ProclaimRequest;
 import dev.store.server.compat.etcd.v3.ProclaimResponse;
 import dev.store.server.compat.etcd.v3.ResignRequest;
 import dev.store.server.compat.etcd.v3.ResignResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.quota.Quotas;
 import io.grpc.BindableService;
@@ -53,6 +54,7 @@ public final class EtcdElections implements BindableService {
                         ElectionGrpc.getCampaignMethod(),
                         EtcdMethodPermissions.joinQueue(request -> request.getName()),
                         this::campaign)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(
                         ElectionGrpc.getProclaimMethod(),
                         EtcdMethodPermissions.write(
@@ -63,6 +65,7 @@ public final class EtcdElections implements BindableService {
                         EtcdMethodPermissions.write(
                                 request -> request.getLeader().getKey()),
                         this::resign)
+                .as(WorkClass.ADMINISTRATION)
                 .unary(
                         ElectionGrpc.getLeaderMethod(),
                         EtcdMethodPermissions.readLeader(request -> request.getName()),
@@ -71,6 +74,7 @@ public final class EtcdElections implements BindableService {
                         ElectionGrpc.getObserveMethod(),
                         EtcdMethodPermissions.readLeader(request -> request.getName()),
                         this::observe)
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

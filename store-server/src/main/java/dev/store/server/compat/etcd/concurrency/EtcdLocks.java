@@ -13,6 +13,7 @@ import dev.store.server.compat.etcd.v3.LockRequest;
 import dev.store.server.compat.etcd.v3.LockResponse;
 import dev.store.server.compat.etcd.v3.UnlockRequest;
 import dev.store.server.compat.etcd.v3.UnlockResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.read.CallDeadline;
@@ -38,10 +39,12 @@ public final class EtcdLocks implements BindableService {
                         LockGrpc.getLockMethod(),
                         EtcdMethodPermissions.joinQueue(request -> request.getName()),
                         this::lock)
+                .as(WorkClass.SUBSCRIPTION)
                 .unary(
                         LockGrpc.getUnlockMethod(),
                         EtcdMethodPermissions.write(request -> request.getKey()),
                         this::unlock)
+                .as(WorkClass.ADMINISTRATION)
                 .bound();
     }
 

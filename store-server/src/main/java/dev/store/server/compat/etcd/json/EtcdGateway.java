@@ -8,18 +8,17 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.Limits;
 import dev.store.api.error.GrpcErrors;
 import dev.store.server.compat.etcd.v3.DeleteRangeRequest;
-import dev.store.server.compat.etcd.v3.ElectionGrpc;
-import dev.store.server.compat.etcd.v3.LockGrpc;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.RequestOp;
 import dev.store.server.compat.etcd.v3.TxnRequest;
 import dev.store.server.compat.etcd.v3.WatchGrpc;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.http.ClassifiedService;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.RequestTimeouts;
@@ -32,7 +31,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -41,21 +39,20 @@ import java.util.concurrent.Executor;
  * request. A streaming response has one JSON object {@code {"result":…}} per line. Calls have no timeout, and last as
  * long as the client waits.
  */
-final class EtcdGateway implements HttpService {
+final class EtcdGateway implements ClassifiedService {
     /** A transaction that returns no more values than this has a response of a few MiB at most. */
     private static final int FEW_VALUES = 4;
-
-    /** The methods that wait for as long as the client stays connected. */
-    private static final Set<String> UNBOUNDED = Set.of(
-            WatchGrpc.getWatchMethod().getFullMethodName(),
-            LockGrpc.getLockMethod().getFullMethodName(),
-            ElectionGrpc.getCampaignMethod().getFullMethodName(),
-            ElectionGrpc.getObserveMethod().getFullMethodName());
 
     private final AdapterCalls store;
 
     EtcdGateway(AdapterCalls store) {
         this.store = store;
+    }
+
+    @Override
+    public WorkClass workClass(ServiceRequestContext request) {
+        MethodDescriptor<Message, Message> method = EtcdPaths.method(request.path());
+        return method == null ? WorkClass.CHANGE : store.workClass(method);
     }
 
     @Override
@@ -69,7 +66,7 @@ final class EtcdGateway implements HttpService {
         if (request.method() != HttpMethod.POST) {
             return HttpErrors.notAllowed(HttpMethod.POST);
         }
-        if (UNBOUNDED.contains(method.getFullMethodName())) {
+        if (store.workClass(method) == WorkClass.SUBSCRIPTION) {
             RequestTimeouts.cancelWhenInputCloses(context);
         }
         return HttpResponse.of(RequestTimeouts.readBodyThenWait(context, request)

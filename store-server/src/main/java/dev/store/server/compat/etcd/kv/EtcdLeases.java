@@ -23,6 +23,7 @@ import dev.store.server.compat.etcd.v3.LeaseRevokeResponse;
 import dev.store.server.compat.etcd.v3.LeaseStatus;
 import dev.store.server.compat.etcd.v3.LeaseTimeToLiveRequest;
 import dev.store.server.compat.etcd.v3.LeaseTimeToLiveResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.VisibleLeases;
@@ -60,7 +61,9 @@ public final class EtcdLeases implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(LeaseGrpc.getServiceDescriptor(), Caller.ETCD)
                 .unary(LeaseGrpc.getLeaseGrantMethod(), MethodPermission.writeLeases(), this::leaseGrant)
+                .as(WorkClass.REGISTRATION)
                 .unary(LeaseGrpc.getLeaseRevokeMethod(), MethodPermission.writeLeases(), this::leaseRevoke)
+                .as(WorkClass.ADMINISTRATION)
                 .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), MethodPermission.readLeases(), this::leaseTimeToLive)
                 .unary(LeaseGrpc.getLeaseLeasesMethod(), MethodPermission.readLeases(), this::leaseLeases)
                 .pipelined(
@@ -68,6 +71,7 @@ public final class EtcdLeases implements BindableService {
                         MethodPermission.writeLeases(),
                         MAX_KEEP_ALIVES_IN_FLIGHT,
                         this::leaseKeepAlive)
+                .as(WorkClass.HEARTBEAT)
                 .bound();
     }
 

@@ -1,6 +1,7 @@
 package dev.store.server.compat.xds.stream;
 
 import dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import io.grpc.BindableService;
@@ -28,10 +29,12 @@ public final class AdsService implements BindableService {
                         AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
                         MethodPermission.anyPermission(),
                         (caller, call) -> started(new SotwStream(caller, call, context, executor)))
+                .as(WorkClass.SUBSCRIPTION)
                 .open(
                         AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(),
                         MethodPermission.anyPermission(),
                         (caller, call) -> started(new DeltaStream(caller, call, context, executor)))
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 

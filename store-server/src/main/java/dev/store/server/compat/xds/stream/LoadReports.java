@@ -3,6 +3,7 @@ package dev.store.server.compat.xds.stream;
 import dev.store.server.compat.xds.v3.LoadReportingServiceGrpc;
 import dev.store.server.compat.xds.v3.LoadStatsRequest;
 import dev.store.server.compat.xds.v3.LoadStatsResponse;
+import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.stream.RequestStream;
@@ -42,6 +43,7 @@ public final class LoadReports implements BindableService {
                             stream.start();
                             return stream;
                         })
+                .as(WorkClass.SUBSCRIPTION)
                 .bound();
     }
 
