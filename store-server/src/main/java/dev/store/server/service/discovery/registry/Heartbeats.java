@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Processes instance heartbeats. A heartbeat normally renews a lease in the leader's memory; only reviving an expired
@@ -64,15 +65,32 @@ public final class Heartbeats {
                         .build());
     }
 
-    /** Tells whether the messages of one stream come seconds apart. Used by one thread at a time. */
+    /**
+     * Tells whether the messages of one stream come seconds apart. Used by one thread at a time.
+     *
+     * <p>The first message counts as periodic, because after a restart or a failover every heartbeat opens a stream. That does not
+     * slow a quiet member, where a keepalive lingers only if another was sent a moment ago.
+     */
     public static final class Cadence {
-        private long lastNanos = System.nanoTime();
+        private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-        /** Records a message, and returns whether the stream was silent for a second before it. */
+        private final LongSupplier nanoClock;
+        private long lastNanos;
+
+        public Cadence() {
+            this(System::nanoTime);
+        }
+
+        Cadence(LongSupplier nanoClock) {
+            this.nanoClock = nanoClock;
+            this.lastNanos = nanoClock.getAsLong() - SILENCE_NANOS;
+        }
+
+        /** Records a message, and returns whether the stream had no message in the second before it. */
         public boolean next() {
             long before = lastNanos;
-            lastNanos = System.nanoTime();
-            return lastNanos - before >= TimeUnit.SECONDS.toNanos(1);
+            lastNanos = nanoClock.getAsLong();
+            return lastNanos - before >= SILENCE_NANOS;
         }
     }
 
