@@ -24,7 +24,6 @@ import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.http.LazyHttpServer;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.memory.MemoryUse;
-import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
 import dev.store.server.core.module.Ports;
@@ -87,7 +86,7 @@ public final class StoreServer implements AutoCloseable {
     private final NodeHttp http;
     private final NodeTracing tracing;
     private final ServerContext context;
-    private final OpenCalls calls;
+    private final GrpcPort grpc;
 
     private StoreServer(
             ServerSettings settings,
@@ -106,7 +105,7 @@ public final class StoreServer implements AutoCloseable {
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
         Authorizer authorizer =
                 Authorizer.of(replica, settings.access().rootPassword().isPresent());
-        GrpcPort grpc = new GrpcPort(
+        grpc = new GrpcPort(
                         settings.client(),
                         threads.eventLoops(),
                         settings.limits().requestBytes(),
@@ -121,10 +120,9 @@ public final class StoreServer implements AutoCloseable {
         }
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
-        calls = grpc.calls();
-        context = context(authorizer, statusReporter(grpc));
+        context = context(authorizer, statusReporter());
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
-        routes.add(metrics(context, grpc, tls));
+        routes.add(metrics(context, tls));
         tracing = new NodeTracing(settings);
         tracing.install(grpc, routes, replica);
         for (ServerModule module : modules) {
@@ -142,7 +140,7 @@ public final class StoreServer implements AutoCloseable {
         port = grpc.start();
         http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
         openHttp(routes);
-        lazyHttp.openOnceReady(() -> replica.info().ready(), threads.timer());
+        lazyHttp.openOnceReady(() -> replica.info().ready(), grpc::connectionsWait, threads.timer());
         startJobs(grpc.load());
     }
 
@@ -163,7 +161,7 @@ public final class StoreServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    private MetricsEndpoint metrics(ServerContext context, GrpcPort grpc, @Nullable NodeTls tls) {
+    private MetricsEndpoint metrics(ServerContext context, @Nullable NodeTls tls) {
         List<MetricsSource> parts = new ArrayList<>();
         modules.forEach(module -> parts.add(module::measure));
         parts.add(metrics -> metrics.gauge(
@@ -273,7 +271,7 @@ public final class StoreServer implements AutoCloseable {
     public WarmUp warmUp() {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
-        return new WarmUp(context, own, calls);
+        return new WarmUp(context, own, grpc.calls(), grpc::connectionsWait);
     }
 
     /** The clock by which unused data expires. Tests advance it. */
@@ -367,7 +365,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Starts the memory accounting, and creates the status reporter. */
-    private NodeStatusReporter statusReporter(GrpcPort grpc) {
+    private NodeStatusReporter statusReporter() {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.setOverallBudget(memory::isFull);
         threads.every(Duration.ofSeconds(1), "memory", () -> {

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Builds and starts the gRPC server on the client port. Handlers run directly on the event loops, which saves a thread
@@ -105,6 +106,7 @@ public final class GrpcPort {
     private final Sockets sockets;
     private final boolean limitFollowsHeap;
     private final LoadMonitor load = new LoadMonitor();
+    private BooleanSupplier connectionsWait = () -> false;
     private final CallAdmission admission;
     private final ConnectionRegistry open = new ConnectionRegistry();
     private final OpenCalls calls = OpenCalls.ofHeap();
@@ -165,6 +167,7 @@ public final class GrpcPort {
     /** Serves new connections of members first, and those of clients at the pace of the event loops. */
     public GrpcPort enableTriage(NodeThreads threads) {
         ConnectionTriage triage = new ConnectionTriage(threads, sockets, load, open::handshakesWait);
+        connectionsWait = triage::connectionsWait;
         builder.bossEventLoopGroup(threads.acceptLoop())
                 .workerEventLoopGroup(threads.acceptLoop())
                 .channelFactory(() -> open.listener(triage));
@@ -266,6 +269,11 @@ public final class GrpcPort {
     /** The client connections of all ports. */
     public Sockets sockets() {
         return sockets;
+    }
+
+    /** Whether clients' connections wait to be served, as they do after a restart. */
+    public boolean connectionsWait() {
+        return connectionsWait.getAsBoolean();
     }
 
     /** The monitor of all ports' load. */

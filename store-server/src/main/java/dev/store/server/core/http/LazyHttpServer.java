@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The HTTP server behind the client port and the default HTTP port, started in the background.
  *
  * <p>It starts without waiting for a first connection, because a client that fails over from a dead member, as Patroni
- * does, allows only a second or two for a response. It does wait until the node is ready, so that it does not take CPU
- * from startup and the first election.
+ * does, allows only a second or two for a response. It does wait until the node is ready and no connections wait, so that
+ * it does not take CPU from startup, the first election and the clients that return after a restart.
  */
 public final class LazyHttpServer implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -40,20 +41,29 @@ public final class LazyHttpServer implements AutoCloseable {
     }
 
     /**
-     * Starts the server when the node is ready, or after a timeout. A connection that arrives earlier starts it
-     * immediately, and waits for it.
+     * Starts the server when the node is ready, or after a timeout, but not while connections wait. An HTTP connection that
+     * arrives earlier starts it immediately, and waits for it.
      */
-    public void openOnceReady(BooleanSupplier ready, ScheduledExecutorService timer) {
-        poll(ready, timer, MAX_POLLS);
+    public void openOnceReady(BooleanSupplier ready, BooleanSupplier connectionsWait, ScheduledExecutorService timer) {
+        Executor later = task -> {
+            var unused = timer.schedule(task, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        };
+        poll(ready, connectionsWait, later, MAX_POLLS);
     }
 
-    private void poll(BooleanSupplier ready, ScheduledExecutorService timer, int more) {
-        if (more == 0 || ready.getAsBoolean()) {
+    void poll(BooleanSupplier ready, BooleanSupplier connectionsWait, Executor later, int more) {
+        if (hasBegun()) {
+            return;
+        }
+        if ((more == 0 || ready.getAsBoolean()) && !connectionsWait.getAsBoolean()) {
             var unused = listener();
         } else {
-            var unused =
-                    timer.schedule(() -> poll(ready, timer, more - 1), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            later.execute(() -> poll(ready, connectionsWait, later, Math.max(0, more - 1)));
         }
+    }
+
+    synchronized boolean hasBegun() {
+        return server != null;
     }
 
     /** The hand-over that passes connections to this server. */

@@ -63,6 +63,7 @@ public final class ConnectionTriage {
     private final LoadMonitor load;
     private final BooleanSupplier handshakesWait;
     private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
+    private final WaitingConnections waiting = new WaitingConnections(System::nanoTime);
     private final Semaphore members = new Semaphore(MAX_UNCOUNTED);
     private final Semaphore operators = new Semaphore(MAX_OPERATORS);
 
@@ -81,6 +82,11 @@ public final class ConnectionTriage {
         this.sockets = sockets;
         this.load = load;
         this.handshakesWait = handshakesWait;
+    }
+
+    /** Whether clients' connections wait to be served, or have just had to. Connections that have sent nothing do not count. */
+    public boolean connectionsWait() {
+        return waiting.any();
     }
 
     /** Creates a listening channel for an {@link AcceptLoop}. It passes each connection to {@code prepare} at once, and to {@code serving} when it is admitted. */
@@ -187,6 +193,7 @@ public final class ConnectionTriage {
             } else if (count > 0 && counted) {
                 EventLoop loop = threads.eventLoops().next();
                 long sinceNanos = System.nanoTime();
+                waiting.enter();
                 loop.execute(() -> pacers.computeIfAbsent(
                                 loop,
                                 key -> new Pacer(loop, CONNECTIONS_PER_TURN, 2 * CONNECTIONS_PER_TURN, handshakesWait))
@@ -199,6 +206,7 @@ public final class ConnectionTriage {
 
         private void admit(EventLoop loop, byte[] first, long sinceNanos) {
             long waitedNanos = System.nanoTime() - sinceNanos;
+            waiting.leave(waitedNanos >= LONG_WAIT.toNanos());
             if (waitedNanos < LONG_WAIT.toNanos()) {
                 serve(loop, first);
                 return;

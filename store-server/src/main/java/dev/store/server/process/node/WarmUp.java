@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each part of the path runs where it changes nothing. Clients' requests go to a {@link ScratchNode}. The real log gets transactions
  * without operations, and the real client port gets a call between members, on new connections. The warm-up starts when the node is
- * ready, and ends as soon as clients keep the node busy themselves.
+ * ready, pauses while clients' connections wait, and ends as soon as clients keep the node busy themselves.
  */
 public final class WarmUp implements Runnable {
     /** With the launcher's JVM options, most libraries are compiled after 600 calls. A round makes several. */
@@ -67,6 +68,7 @@ public final class WarmUp implements Runnable {
     private final Replica replica;
     private final String ownPort;
     private final OpenCalls openCalls;
+    private final BooleanSupplier connectionsWait;
 
     // Used only by the thread that runs the warm-up.
     private long firstRevision;
@@ -74,11 +76,12 @@ public final class WarmUp implements Runnable {
     private long startNanos;
     private int round;
 
-    public WarmUp(ServerContext node, String ownPort, OpenCalls openCalls) {
+    public WarmUp(ServerContext node, String ownPort, OpenCalls openCalls, BooleanSupplier connectionsWait) {
         this.node = node;
         this.replica = node.replica();
         this.ownPort = ownPort;
         this.openCalls = openCalls;
+        this.connectionsWait = connectionsWait;
     }
 
     @Override
@@ -119,7 +122,11 @@ public final class WarmUp implements Runnable {
         return round;
     }
 
-    private boolean isBusy() {
+    /** First lets the waiting connections in, because their calls may make the node busy. */
+    private boolean isBusy() throws InterruptedException {
+        while (connectionsWait.getAsBoolean()) {
+            Thread.sleep(POLL_MS);
+        }
         long previous = lastRevision;
         lastRevision = replica.info().revision();
         return openCalls.memory().heldBytes() >= BUSY_BYTES

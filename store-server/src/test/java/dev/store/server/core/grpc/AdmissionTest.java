@@ -27,6 +27,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -113,6 +114,25 @@ class AdmissionTest {
         } finally {
             released.complete(true);
             channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void aConnectionWaitsFromItsFirstBytesUntilItsEventLoopServesIt() throws Exception {
+        Server server = port.start();
+        threads.eventLoops().forEach(loop -> loop.execute(released::join));
+        try (Socket client = new Socket(listen.host(), listen.port())) {
+            TestCluster.await("the connection", () -> port.sockets().size() == 1);
+            assertThat(port.connectionsWait()).isFalse();
+
+            client.getOutputStream().write('P');
+            TestCluster.await("the wait", port::connectionsWait);
+
+            released.complete(true);
+            TestCluster.await("the end of the wait", () -> !port.connectionsWait());
+        } finally {
+            released.complete(true);
             server.shutdownNow();
         }
     }

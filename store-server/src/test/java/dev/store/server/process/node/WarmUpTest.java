@@ -1,6 +1,7 @@
 package dev.store.server.process.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -9,6 +10,12 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.raft.ReplicaInfo;
+import dev.store.server.StoreServer;
+import dev.store.server.core.memory.OpenCalls;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
@@ -23,6 +30,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +94,42 @@ class WarmUpTest {
             }
 
             assertThat(node.server().warmUp().run(ROUNDS)).isZero();
+        }
+    }
+
+    @Test
+    void itWaitsWhileConnectionsDo() throws Exception {
+        String endpoint = "127.0.0.1:" + TestCluster.freePort();
+        Map<String, String> flags = Map.of(
+                "node.data",
+                directory.toString(),
+                "client.listen",
+                endpoint,
+                "raft.listen",
+                "127.0.0.1:" + TestCluster.freePort(),
+                "http.listen",
+                "",
+                "dns.listen",
+                "");
+        CompletableFuture<ServerContext> node = new CompletableFuture<>();
+        ServerModule capture = (context, ports) -> node.complete(context);
+        try (StoreServer server = StoreServer.start(
+                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(),
+                (reason, cause) -> {},
+                List.of(capture))) {
+            TestCluster.await("the node", () -> server.replica().info().ready());
+            AtomicInteger polls = new AtomicInteger();
+            WarmUp warmUp = new WarmUp(node.get(), endpoint, OpenCalls.ofHeap(), () -> {
+                if (polls.incrementAndGet() == 3) {
+                    Thread.currentThread().interrupt();
+                }
+                return polls.get() <= 3;
+            });
+
+            assertThatThrownBy(() -> warmUp.run(ROUNDS)).isInstanceOf(InterruptedException.class);
+
+            assertThat(warmUp.run(0)).as("rounds so far").isZero();
+            assertThat(warmUp.run(ROUNDS)).isGreaterThanOrEqualTo(ROUNDS);
         }
     }
 
