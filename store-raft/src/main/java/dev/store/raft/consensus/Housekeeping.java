@@ -42,18 +42,21 @@ final class Housekeeping {
 
     void start() {
         Supervisor supervisor = new Supervisor(core);
+        Progress progress = new Progress(core);
         SnapshotSchedule snapshots = new SnapshotSchedule(
-                core.options().storage(),
-                LogMemory.CURRENT,
-                core.snapshots(),
-                core.raft()::takeSnapshot,
-                new Progress(core));
+                core.options().storage(), LogMemory.CURRENT, core.snapshots(), core.raft()::takeSnapshot, progress);
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, () -> {
             // A snapshot of a damaged state would displace the older snapshots and the log, which a rescue needs.
             if (!core.isDamaged()) {
                 snapshots.check();
+            }
+        });
+        FlushSchedule flushes = new FlushSchedule(progress::bytesApplied, progress::flush);
+        every(FlushSchedule.INTERVAL.toMillis(), () -> {
+            if (!core.isDamaged() && !core.disk().isNearlyFull()) {
+                flushes.check();
             }
         });
         CommitIndexMarkerFile mark = new CommitIndexMarkerFile(

@@ -363,7 +363,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         return applied;
     }
 
-    /** The bytes of entries applied since startup, for the snapshot schedule. */
+    /** The bytes of entries applied since startup, for the schedules of snapshots and flushes. */
     long bytesApplied() {
         return bytesApplied.get();
     }

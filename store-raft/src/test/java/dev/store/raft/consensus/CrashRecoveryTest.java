@@ -45,6 +45,18 @@ class CrashRecoveryTest {
     }
 
     @Test
+    void aBurstOfWritesReachesTheDiskWithoutASnapshot() {
+        try (Cluster cluster = Cluster.start(directory, 1)) {
+            cluster.putWithRetries("n1", "k", "x".repeat((int) FlushSchedule.MIN_BYTES));
+
+            ReplicaCore core = cluster.replica("n1").core();
+            Path state = directory.resolve("n1/db/live-1/state");
+            Cluster.await("the flush", () -> state.toFile().length() > FlushSchedule.MIN_BYTES);
+            assertThat(core.snapshots().latest()).isNull();
+        }
+    }
+
+    @Test
     void onlyEntriesUpToAValidMarkerThatMatchesTheLogAreApplied() throws IOException {
         try (Cluster cluster = Cluster.start(directory, 2)) {
             cluster.putWithRetries("n1", "k", "committed");
