@@ -119,7 +119,10 @@ public final class LocalChannel implements AutoCloseable {
         headers.put(GrpcPort.CLIENT_ADDRESS, client.peer().address());
         headers.put(GrpcPort.INTERFACE, client.via());
         headers.put(GrpcPort.ROUTE, client.route());
-        putIfPresent(headers, GrpcPort.VITAL_WORK, client.work().isVital() ? client.work().name() : null);
+        putIfPresent(
+                headers,
+                GrpcPort.VITAL_WORK,
+                client.work().isVital() ? client.work().name() : null);
         return headers;
     }
 

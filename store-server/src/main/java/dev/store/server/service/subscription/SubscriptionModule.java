@@ -50,7 +50,7 @@ public final class SubscriptionModule implements ServerModule {
                                 method,
                                 MethodPermission.anyPermission(),
                                 (caller, call) -> start(new MultiplexedStream(call, caller, shared)))
-                .as(WorkClass.SUBSCRIPTION)
+                        .as(WorkClass.SUBSCRIPTION)
                         .bound());
     }
 

@@ -27,7 +27,10 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
     private final CompletableFuture<Long> changed;
 
     private record Query(
-            ConsulRequest request, BlockingIndexCache indexes, BlockingIndexCache.Selection selected, boolean sessions) {
+            ConsulRequest request,
+            BlockingIndexCache indexes,
+            BlockingIndexCache.Selection selected,
+            boolean sessions) {
         BlockingQueries.Watch watch(List<KeySelector> parts) {
             return (index, changed) ->
                     parts.forEach(keys -> new KvChangeWatch(this, keys, index, changed).watch(index + 1));

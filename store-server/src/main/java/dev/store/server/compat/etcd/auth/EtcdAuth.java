@@ -75,7 +75,8 @@ public final class EtcdAuth implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        ServiceMethods methods = new ServiceMethods(AuthGrpc.getServiceDescriptor(), Caller.ETCD, WorkClass.ADMINISTRATION)
+        ServiceMethods methods = new ServiceMethods(
+                        AuthGrpc.getServiceDescriptor(), Caller.ETCD, WorkClass.ADMINISTRATION)
                 .unary(AuthGrpc.getAuthEnableMethod(), write(), this::enable)
                 .unary(AuthGrpc.getAuthDisableMethod(), write(), this::disable)
                 .unary(AuthGrpc.getAuthStatusMethod(), MethodPermission.open(), this::status)

@@ -90,7 +90,8 @@ final class MassFailure {
         }
         long dropMs = failures.get(first).endMs();
         long lastMs = lastAboveThreshold(first, sizes[first]);
-        // A deployment can fall into the drop. Each instance that has started meanwhile takes the place of the earliest failure.
+        // A deployment can fall into the drop. Each instance that has started meanwhile takes the place of the earliest
+        // failure.
         int replaced = registered.startedBy(lastMs) - registered.startedBy(dropMs);
         int missing = Math.max(0, sizes[first] - registered.at(dropMs)) - replaced;
         for (; missing > 0 && first > 0 && failures.get(first - 1).endMs() >= dropMs - SPREAD_MS; missing--) {

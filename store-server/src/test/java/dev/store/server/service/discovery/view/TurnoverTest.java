@@ -164,7 +164,8 @@ class TurnoverTest {
         int failure = 104 + 2 * deployed;
         for (int i = 0; i < 10; i++) {
             if (i < deployed) {
-                service.add("killed" + i, 1, 0, 0, 100 + 2 * i).add("new" + i, 1, 101 + 2 * i, 0, failure - 101 - 2 * i);
+                service.add("killed" + i, 1, 0, 0, 100 + 2 * i)
+                        .add("new" + i, 1, 101 + 2 * i, 0, failure - 101 - 2 * i);
             } else {
                 service.add("old" + i, 1, 0, 0, failure);
             }
