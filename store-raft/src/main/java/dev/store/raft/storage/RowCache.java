@@ -208,7 +208,7 @@ public final class RowCache {
         int length = valueLength(position);
         int bytes = length == 0 ? 0 : HEADER_BYTES + block(position).getInt(offset(position)) + length;
         liveInBlock[blockIndex(position)] += sign * bytes;
-        liveBytes += sign * bytes;
+        liveBytes += (long) sign * bytes;
     }
 
     private void growIndex() {
