@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** The {@code store.v1.Discovery} service: validates requests, and serves registrations, heartbeats and queries. */
 final class DiscoveryService {
@@ -103,18 +104,11 @@ final class DiscoveryService {
                         MethodPermission.writes(DiscoveryService::authorizeRegistration),
                         this::register)
                 .as(WorkClass.REGISTRATION)
-                .unary(
-                        DiscoveryGrpc.getDeregisterMethod(),
-                        MethodPermission.write(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameRange.of(request.getRef().getService())),
-                        this::deregister)
+                .unary(DiscoveryGrpc.getDeregisterMethod(), write(request -> request.getRef()), this::deregister)
                 .as(WorkClass.ADMINISTRATION)
                 .unary(
                         DiscoveryGrpc.getUpdateInstanceMethod(),
-                        MethodPermission.write(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameRange.of(request.getRef().getService())),
+                        write(request -> request.getRef()),
                         this::updateInstance)
                 .unary(DiscoveryGrpc.getHeartbeatMethod(), BEATS, (caller, request) -> beat(caller, request, false))
                 .as(WorkClass.HEARTBEAT)
@@ -123,12 +117,7 @@ final class DiscoveryService {
                     return (caller, request) -> beat(caller, request, cadence.next());
                 })
                 .as(WorkClass.HEARTBEAT)
-                .unary(
-                        DiscoveryGrpc.getUpdateCheckMethod(),
-                        MethodPermission.write(
-                                AccessKind.ACCESS_KIND_SERVICES,
-                                request -> NameRange.of(request.getRef().getService())),
-                        this::updateCheck)
+                .unary(DiscoveryGrpc.getUpdateCheckMethod(), write(request -> request.getRef()), this::updateCheck)
                 .as(WorkClass.HEARTBEAT)
                 .unary(
                         DiscoveryGrpc.getSetPolicyMethod(),
@@ -160,6 +149,12 @@ final class DiscoveryService {
                                 .start(stream -> watches.open(caller, request, stream)))
                 .as(WorkClass.SUBSCRIPTION)
                 .bound();
+    }
+
+    private static <Q> MethodPermission<Q> write(Function<Q, InstanceRef> instance) {
+        return MethodPermission.write(
+                AccessKind.ACCESS_KIND_SERVICES,
+                request -> NameRange.of(instance.apply(request).getService()));
     }
 
     /** An alias check shows the health of another service, so it needs the permission to read that service. */
