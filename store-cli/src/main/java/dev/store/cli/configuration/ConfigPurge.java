@@ -65,6 +65,14 @@ final class ConfigPurge extends CallCommand {
             return review.submit(this, client, ReviewChange.newBuilder().setPurge(request));
         }
         ProtectionPrompt.confirmPlan(this, yes, "namespace " + (namespace().isEmpty() ? "default" : namespace()));
+        if (!yes) {
+            // The expected version does not cover the schema and the retention.
+            ConfigPurgeResponse now = client.unary(
+                    ConfigMethods.purge(), request.clone().setDryRun(true).build());
+            if ((now.getSchema() && !plan.getSchema()) || (now.getRetention() && !plan.getRetention())) {
+                throw ProtectionPrompt.outdatedPlan(entry + " has a new schema or retention");
+            }
+        }
         return print(client.unary(
                 ConfigMethods.purge(), request.setOperation(OperationIds.next()).build()));
     }

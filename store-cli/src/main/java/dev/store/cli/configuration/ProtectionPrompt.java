@@ -75,6 +75,15 @@ public final class ProtectionPrompt {
         ask(command.context, "Apply this plan to " + target + "?");
     }
 
+    /** The failure of a command that would remove more than the user has confirmed. */
+    public static LocalFailure outdatedPlan(String difference) {
+        return new LocalFailure(
+                "VERSION_CONFLICT",
+                "the plan is out of date: " + difference,
+                "Nothing was removed. Run the command again to see the new plan.",
+                ExitCode.CONFLICT);
+    }
+
     /** Fails unless the user answers yes. */
     static void ask(Context context, String question) throws IOException {
         context.err().print(question + " [y/N] ");

@@ -12,6 +12,8 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -85,7 +87,7 @@ final class NamespaceDelete extends CallCommand {
         boolean deletes = !dryRun && !plan.getDone();
         if (deletes) {
             ProtectionPrompt.confirmPlan(this, yes, "namespace " + target);
-            delete(client, request, plan.getItems());
+            delete(next -> client.unary(DELETE, next), request, plan);
         }
         if (json()) {
             Json json = new Json()
@@ -101,15 +103,30 @@ final class NamespaceDelete extends CallCommand {
         return ExitCode.OK;
     }
 
-    private void delete(BlockingClient client, DeleteNamespaceRequest request, long planned) throws IOException {
+    /** Applies a plan. An operator who was asked has confirmed only that plan, whereas {@code --yes} covers any data. */
+    void delete(
+            Function<DeleteNamespaceRequest, DeleteNamespaceResponse> call,
+            DeleteNamespaceRequest request,
+            DeleteNamespaceResponse plan)
+            throws IOException {
+        DeleteNamespaceRequest count = request.toBuilder().setDryRun(true).build();
+        long planned = plan.getItems();
+        if (!yes) {
+            DeleteNamespaceResponse now = call.apply(count);
+            requireNoGrowth(plan, now);
+            planned = now.getItems();
+        }
         long deleted = 0;
         int setbacks = 0;
         while (setbacks < MAX_SETBACKS) {
-            DeleteNamespaceResponse response = client.unary(DELETE, request);
+            DeleteNamespaceResponse response = call.apply(request);
             if (response.getDone()) {
                 return;
             }
             deleted += response.getItems();
+            if (!yes && response.getInUse() && deleted + call.apply(count).getItems() > planned) {
+                break;
+            }
             if (response.getInUse() || response.getItems() == 0 || deleted > planned) {
                 setbacks++;
             }
@@ -119,5 +136,27 @@ final class NamespaceDelete extends CallCommand {
                 "namespace " + target + " is only partly deleted, because clients keep writing to it",
                 "Stop them or revoke their permissions, and run the command again.",
                 ExitCode.NO);
+    }
+
+    /** Compares the kinds that a plan shows. The total would include heartbeats and the results of health checks. */
+    private void requireNoGrowth(DeleteNamespaceResponse plan, DeleteNamespaceResponse now) throws IOException {
+        // The deletion of an entry turns it into a deleted entry, and adds a version.
+        long entriesGone = Math.max(0, count(plan, "entries") - count(now, "entries"));
+        for (NamespaceContent content : now.getContentsList()) {
+            String kind = content.getKind();
+            long confirmed =
+                    count(plan, kind) + (List.of("deleted_entries", "versions").contains(kind) ? entriesGone : 0);
+            if (content.getCount() > confirmed) {
+                throw ProtectionPrompt.outdatedPlan(kind.replace('_', ' ') + " in namespace " + target + ": "
+                        + content.getCount() + " (expected: at most " + confirmed + ")");
+            }
+        }
+    }
+
+    private static long count(DeleteNamespaceResponse plan, String kind) {
+        return plan.getContentsList().stream()
+                .filter(content -> content.getKind().equals(kind))
+                .mapToLong(NamespaceContent::getCount)
+                .sum();
     }
 }
