@@ -200,6 +200,22 @@ class DeletedEntriesTest extends OneNode {
     }
 
     @Test
+    void theTurnoverOfOneGroupLeavesTheHistoryOfSmallerGroups() {
+        quota(Quota.newBuilder().setBytes(700));
+        publishAndDelete("a/before");
+        publishAndDelete("o/behind");
+        for (int i = 0; i < 15; i++) {
+            publishAndDelete("g/e" + i);
+        }
+
+        sweepAfterDays(0);
+
+        assertThat(history("a/before")).hasSize(2);
+        assertThat(history("o/behind")).hasSize(2);
+        assertThat(listWithDeleted()).contains("e14").doesNotContain("e0");
+    }
+
+    @Test
     void aWallClockThatJumpsAheadDeletesNothing() {
         publishAndDelete(ENTRY);
         AtomicLong nanos = new AtomicLong();

@@ -20,6 +20,7 @@ import dev.store.server.service.configuration.state.DeletedEntries;
 import dev.store.server.service.configuration.state.StoredHead;
 import dev.store.server.service.configuration.state.VersionNumbers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class EntryRetention {
     private final VersionFloors floors;
     private final RecordCommand command;
     private final DeletedBudget budget;
+    private final List<EntryName> evicted = new ArrayList<>();
     private final long nowMs;
     private long records;
 
@@ -55,6 +57,11 @@ final class EntryRetention {
 
     Command build() {
         return floors.writeTo(command).build();
+    }
+
+    /** The entries that the command purges before their time. */
+    List<EntryName> evicted() {
+        return evicted;
     }
 
     void add(StoredHead head) {
@@ -94,11 +101,19 @@ final class EntryRetention {
             // The versions were promised without an age limit. The entry can go if only its deletion is left.
             return old && archived.getVersions() == 1 && head.record().getDeleted();
         }
+        return old || evict(head, archived);
+    }
+
+    private boolean evict(StoredHead head, DeletedConfigRecord archived) {
+        String group = head.name().group();
         // A writer must not be able to push out history that an approval rule protects.
-        return old
-                || (budget.isLimited()
-                        && !rules.covers(head.name().group())
-                        && !budget.keeps(head.revision(), archived.getBytes() + archived.getAttachmentBytes()));
+        if (!budget.isLimited()
+                || rules.covers(group)
+                || budget.keeps(group, head.revision(), archived.getBytes() + archived.getAttachmentBytes())) {
+            return false;
+        }
+        evicted.add(head.name());
+        return true;
     }
 
     private long firstKept(StoredHead head, ConfigPolicyRecord policy) {

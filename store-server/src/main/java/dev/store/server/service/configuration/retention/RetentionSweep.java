@@ -21,12 +21,16 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One pass of the retention over all entries, in small transactions. It blocks its thread. Every write is conditional on what it was
  * planned from, so a sweep is safe on a member that has lost its leadership. The next sweep repeats a write that met a conflict.
  */
 public final class RetentionSweep {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionSweep.class);
+
     /** Far longer than a publication can be in flight, whose condition on a namespace's floors must still find them. */
     private static final Duration EMPTY_NAMESPACE = Duration.ofDays(1);
 
@@ -73,15 +77,20 @@ public final class RetentionSweep {
     }
 
     /** @param last the entry after which the next batch starts; null at the end */
-    private record Batch(Command command, @Nullable EntryName last) {}
+    private record Batch(Command command, List<EntryName> evicted, @Nullable EntryName last) {}
 
     private void sweepEntries(String namespace, DeletedBudget budget) {
         EntryName position = new EntryName(namespace, "", "");
         while (position != null) {
             EntryName after = position;
             Batch batch = read(view -> plan(view, after, budget));
-            if (batch.command().getTxn().getThenCount() > 0) {
-                commit(batch.command());
+            if (batch.command().getTxn().getThenCount() > 0 && commit(batch.command())) {
+                for (EntryName name : batch.evicted()) {
+                    LOG.warn(
+                            "Purged the deleted entry {} of namespace {} early: deleted entries exceed the byte quota",
+                            name,
+                            namespace);
+                }
             }
             position = batch.last();
         }
@@ -95,7 +104,7 @@ public final class RetentionSweep {
             retention.add(head);
             return !retention.isFull();
         });
-        return new Batch(retention.build(), retention.isFull() ? last[0] : null);
+        return new Batch(retention.build(), retention.evicted(), retention.isFull() ? last[0] : null);
     }
 
     /** The steps that remove the last record of an empty namespace. Each requires the success of the previous one. */
