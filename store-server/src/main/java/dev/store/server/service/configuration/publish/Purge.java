@@ -16,7 +16,9 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.DeletedEntries;
+import dev.store.server.service.configuration.state.StaleRequests;
 import dev.store.server.service.configuration.state.StoredHead;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Removes a deleted entry with its versions, its own schema and its own retention policy, in one transaction. */
@@ -68,6 +70,7 @@ final class Purge implements OptimisticTxnRunner.Change<ConfigPurgeResponse> {
         VersionFloors floors = VersionFloors.of(view, name.namespace());
         RecordCommand command = RecordCommand.by(caller).asPurge().delete(name.key(RecordKind.CONFIG_SCHEMA));
         DeletedEntries.purge(command, head, floors);
+        StaleRequests.keepStale(command, view, Set.of(name));
         return OptimisticTxnRunner.Plan.of(floors.writeTo(command));
     }
 

@@ -17,12 +17,15 @@ import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.DeletedEntries;
+import dev.store.server.service.configuration.state.StaleRequests;
 import dev.store.server.service.configuration.state.StoredHead;
 import dev.store.server.service.configuration.state.VersionNumbers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the retention policies to a batch of entries of one namespace, and collects the writes in one transaction. */
@@ -33,16 +36,19 @@ final class EntryRetention {
     /** A batch ends when it has about this many records to read or delete. */
     private static final int MAX_RECORDS = 1_000;
 
+    private final KeyspaceView view;
     private final ConfigKeyspaceReader stored;
     private final ApprovalRules rules;
     private final VersionFloors floors;
     private final RecordCommand command;
     private final DeletedBudget budget;
+    private final Set<EntryName> purged = new HashSet<>();
     private final List<EntryName> evicted = new ArrayList<>();
     private final long nowMs;
     private long records;
 
     EntryRetention(KeyspaceView view, String namespace, DeletedBudget budget, long nowMs) {
+        this.view = view;
         this.stored = new ConfigKeyspaceReader(view);
         this.rules = new ApprovalRules(view, namespace);
         this.floors = VersionFloors.of(view, namespace);
@@ -56,6 +62,7 @@ final class EntryRetention {
     }
 
     Command build() {
+        StaleRequests.keepStale(command, view, purged);
         return floors.writeTo(command).build();
     }
 
@@ -130,6 +137,7 @@ final class EntryRetention {
     private void purge(StoredHead head) {
         requireSamePolicy(head.name());
         DeletedEntries.purge(command, head, floors);
+        purged.add(head.name());
         // A schema that was attached after the deletion is meant for the next entry with this name.
         ByteString schema = head.name().key(RecordKind.CONFIG_SCHEMA);
         stored.row(head.name(), schema)

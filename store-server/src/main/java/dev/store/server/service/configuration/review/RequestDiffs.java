@@ -22,6 +22,7 @@ import dev.store.server.service.configuration.format.LineDiff;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.StaleRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class RequestDiffs {
 
     ReviewDiff of(EntryName target, long baseVersion) {
         ReviewDiff.Builder diff = ReviewDiff.newBuilder().setTarget(target.toString());
-        switch (RequestedWrite.baseRecord(write.kind())) {
+        switch (StaleRequests.baseRecord(write.kind())) {
             case CONFIG_SCHEMA -> schema(diff, target);
             case CONFIG_POLICY -> retention(diff, target);
             default -> entry(diff, target, baseVersion);

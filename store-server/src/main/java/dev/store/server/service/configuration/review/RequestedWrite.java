@@ -15,6 +15,7 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.StaleRequests;
 import java.util.List;
 import java.util.Locale;
 
@@ -70,18 +71,9 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         return ConfigRequests.invalid("change", "", "a write, such as publish");
     }
 
-    /** The kind of record that holds the base of each target, for a {@link ChangeRequest#getKind kind} of request. */
-    static RecordKind baseRecord(String kind) {
-        return switch (kind) {
-            case "set_schema", "delete_schema" -> RecordKind.CONFIG_SCHEMA;
-            case "set_retention" -> RecordKind.CONFIG_POLICY;
-            default -> RecordKind.CONFIG;
-        };
-    }
-
     /** The action that a kind of request needs on each target. */
     static AccessAction action(String kind) {
-        return baseRecord(kind) == RecordKind.CONFIG && !kind.equals("purge")
+        return StaleRequests.baseRecord(kind) == RecordKind.CONFIG && !kind.equals("purge")
                 ? AccessAction.ACCESS_ACTION_WRITE
                 : AccessAction.ACCESS_ACTION_MANAGE;
     }

@@ -24,6 +24,7 @@ import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.StaleRequests;
 import dev.store.server.service.configuration.state.StoredHead;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -97,13 +98,13 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
 
     /** The revision at which the record that a kind of request changes was last written; 0 if there is none. */
     static long baseRevision(KeyspaceView view, String kind, EntryName target) {
-        if (RequestedWrite.baseRecord(kind) == RecordKind.CONFIG) {
+        if (StaleRequests.baseRecord(kind) == RecordKind.CONFIG) {
             return new ConfigKeyspaceReader(view)
                     .head(target)
                     .map(StoredHead::revision)
                     .orElse(0L);
         }
-        return view.get(Scope.records(target.namespace()).key(target.key(RequestedWrite.baseRecord(kind))), 0)
+        return view.get(Scope.records(target.namespace()).key(target.key(StaleRequests.baseRecord(kind))), 0)
                 .map(KeyRecord::modRevision)
                 .orElse(0L);
     }
@@ -159,7 +160,7 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
     }
 
     static List<ByteString> baseKeys(String kind, EntryName target) {
-        RecordKind base = RequestedWrite.baseRecord(kind);
+        RecordKind base = StaleRequests.baseRecord(kind);
         return base == RecordKind.CONFIG
                 ? List.of(target.key(base), target.key(RecordKind.CONFIG_DELETED))
                 : List.of(target.key(base));

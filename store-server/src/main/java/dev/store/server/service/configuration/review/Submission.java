@@ -19,6 +19,7 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.StaleRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +104,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
     private long baseVersion(KeyspaceView view, EntryName target) {
         return new ConfigKeyspaceReader(view)
                 .find(target)
-                .filter(head -> RequestedWrite.baseRecord(write.kind()) == RecordKind.CONFIG && !head.getDeleted())
+                .filter(head -> StaleRequests.baseRecord(write.kind()) == RecordKind.CONFIG && !head.getDeleted())
                 .map(ConfigRecord::getNewestVersion)
                 .orElse(0L);
     }

@@ -74,7 +74,10 @@ public final class DeletedEntries {
         return totals;
     }
 
-    /** Deletes an entry's versions, retention policy and head record, in this order. The caller must write the floors. */
+    /**
+     * Deletes an entry's versions, retention policy and head record, in this order. The caller must write the floors and the
+     * {@link StaleRequests}.
+     */
     public static void purge(RecordCommand command, StoredHead head, VersionFloors floors) {
         floors.raise(head.name().toString(), head.record().getLastVersion());
         head.requireUnchanged(command)

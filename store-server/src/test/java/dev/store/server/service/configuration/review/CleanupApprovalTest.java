@@ -5,6 +5,7 @@ import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigPurgeRequest;
@@ -14,6 +15,7 @@ import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.server.service.configuration.retention.RetentionSweep;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests that purges and the deletion of a namespace respect approval rules, and that retention leaves requests valid. */
@@ -23,10 +25,7 @@ class CleanupApprovalTest extends OneReviewNode {
         access.token("olga", "operator", "approver");
         publishAndDelete();
         require("pay");
-        ConfigPurgeRequest purge = ConfigPurgeRequest.newBuilder()
-                .setNamespace(namespace)
-                .setKey(key(ENTRY))
-                .build();
+        ConfigPurgeRequest purge = purge();
         refused(ErrorCode.APPROVAL_REQUIRED, () -> config("alice").purge(purge));
         refused(
                 ErrorCode.PERMISSION_DENIED,
@@ -59,6 +58,36 @@ class CleanupApprovalTest extends OneReviewNode {
     }
 
     @Test
+    void aStaleRequestStaysStaleAfterAPurge() {
+        long creation = request("alice", ENTRY, "early");
+        long other = request("alice", "pay/other", "early");
+        publishAndDelete();
+        long retention = submit("alice", ReviewChange.newBuilder().setSetRetention(ownRetention(5)));
+        config("alice").setRetention(ownRetention(7));
+
+        config("alice").purge(purge());
+
+        assertStale(creation);
+        assertStale(retention);
+        review("bob").approve(decision(other));
+        review("bob").approve(decision(request("alice", ENTRY, "late")));
+    }
+
+    @Test
+    void aStaleRequestStaysStaleAfterItsEntryExpires() {
+        long id = request("alice", ENTRY, "early");
+        publishAndDelete();
+
+        long later = System.currentTimeMillis() + Duration.ofDays(31).toMillis();
+        // The first sweep may only archive the entry.
+        RetentionSweep.run(node().server().replica(), later);
+        RetentionSweep.run(node().server().replica(), later);
+
+        refused(ErrorCode.CONFIG_NOT_FOUND, this::history);
+        assertStale(id);
+    }
+
+    @Test
     void aNamespaceWithRulesIsDeletedOnlyByAnOverrideAndItsRequestIdsContinue() {
         require("pay");
         long id = request("alice", ENTRY, "one");
@@ -68,6 +97,27 @@ class CleanupApprovalTest extends OneReviewNode {
         assertThat(deleteNamespace("root", "retired")).isTrue();
 
         assertThat(request("alice", ENTRY, "two")).isEqualTo(id + 1);
+    }
+
+    private void assertStale(long id) {
+        assertThat(show("bob", id).getRequest().getState()).isEqualTo(ChangeRequest.State.STATE_STALE);
+        refused(ErrorCode.VERSION_CONFLICT, () -> review("bob").approve(decision(id)));
+    }
+
+    private ConfigPurgeRequest purge() {
+        return ConfigPurgeRequest.newBuilder()
+                .setNamespace(namespace)
+                .setKey(key(ENTRY))
+                .build();
+    }
+
+    private ConfigSetRetentionRequest ownRetention(int versions) {
+        return ConfigSetRetentionRequest.newBuilder()
+                .setNamespace(namespace)
+                .setGroup("pay")
+                .setName("limits")
+                .setRetention(ConfigRetention.newBuilder().setMaxVersions(versions))
+                .build();
     }
 
     private boolean deleteNamespace(String token, String reason) {
