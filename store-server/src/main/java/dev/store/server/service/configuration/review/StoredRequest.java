@@ -24,6 +24,7 @@ import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.DeletedEntries;
 import dev.store.server.service.configuration.state.StaleRequests;
 import dev.store.server.service.configuration.state.StoredHead;
 import java.util.ArrayList;
@@ -139,9 +140,23 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
     Optional<EntryName> changedTarget(KeyspaceView view) {
         List<EntryName> targets = targets();
         return IntStream.range(0, targets.size())
-                .filter(i -> baseRevision(view, kind(), targets.get(i)) != record.getBaseRevisions(i))
+                .filter(i -> baseRevision(view, kind(), targets.get(i)) != record.getBaseRevisions(i)
+                        || hasNewAttachment(view, targets.get(i)))
                 .mapToObj(targets::get)
                 .findFirst();
+    }
+
+    /** Whether a purge would remove a schema or retention that was set after the submission. */
+    private boolean hasNewAttachment(KeyspaceView view, EntryName target) {
+        return attachmentKeys(kind(), target).stream()
+                .flatMap(key -> view.get(Scope.records(namespace).key(key), 0).stream())
+                .anyMatch(attachment -> attachment.modRevision() > row.createRevision());
+    }
+
+    private static List<ByteString> attachmentKeys(String kind, EntryName target) {
+        return kind.equals("purge")
+                ? DeletedEntries.ATTACHMENTS.stream().map(target::key).toList()
+                : List.of();
     }
 
     /** The modification revision of each row that can hold a target, by key; 0 for a row that does not exist. */
@@ -161,9 +176,12 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
 
     static List<ByteString> baseKeys(String kind, EntryName target) {
         RecordKind base = StaleRequests.baseRecord(kind);
-        return base == RecordKind.CONFIG
-                ? List.of(target.key(base), target.key(RecordKind.CONFIG_DELETED))
-                : List.of(target.key(base));
+        List<ByteString> keys = new ArrayList<>(attachmentKeys(kind, target));
+        keys.add(target.key(base));
+        if (base == RecordKind.CONFIG) {
+            keys.add(target.key(RecordKind.CONFIG_DELETED));
+        }
+        return keys;
     }
 
     /** Fails unless the request is open. */

@@ -4,6 +4,7 @@ import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -11,6 +12,7 @@ import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSetRetentionRequest;
+import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.ReviewChange;
@@ -85,6 +87,28 @@ class CleanupApprovalTest extends OneReviewNode {
 
         refused(ErrorCode.CONFIG_NOT_FOUND, this::history);
         assertStale(id);
+    }
+
+    @Test
+    void aNewSchemaOrRetentionMakesAPurgeRequestStale() {
+        publishAndDelete();
+        long first = submit("alice", ReviewChange.newBuilder().setPurge(purge()));
+        config("alice").setRetention(ownRetention(1_000));
+        assertStale(first);
+
+        long second = submit("alice", ReviewChange.newBuilder().setPurge(purge()));
+        config("alice")
+                .setSchema(ConfigSetSchemaRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setGroup("pay")
+                        .setName("limits")
+                        .setSchema(ByteString.copyFromUtf8("{}"))
+                        .build());
+        assertStale(second);
+
+        long third = submit("alice", ReviewChange.newBuilder().setPurge(purge()));
+        review("bob").approve(decision(third));
+        refused(ErrorCode.CONFIG_NOT_FOUND, this::history);
     }
 
     @Test
