@@ -127,6 +127,35 @@ class AuditedReviewsTest {
                         line -> assertThat(line.toString()).contains("Namespaces/Delete", "preview"));
     }
 
+    @Test
+    void anApprovedPurgeIsAuditedWithItsEntry() throws IOException {
+        var config = ConfigGrpc.newBlockingStub(node.permissions().as("root"));
+        ConfigKey entry = config.publish(release(typed("retired/a", ConfigType.CONFIG_TYPE_TEXT, "1")))
+                .getOutcomes(0)
+                .getKey();
+        config.delete(ConfigDeleteRequest.newBuilder()
+                .addDeletions(ConfigDeletion.newBuilder().setKey(entry))
+                .build());
+        node.permissions().token("olga", "operator");
+        long id = review("olga")
+                .submit(ReviewSubmitRequest.newBuilder()
+                        .setChange(ReviewChange.newBuilder()
+                                .setPurge(ConfigPurgeRequest.newBuilder().setKey(entry)))
+                        .build())
+                .getRequest()
+                .getId();
+        node.newLines();
+
+        review("root").approve(decision(id));
+
+        List<JsonNode> acts = events("act");
+        assertThat(acts)
+                .satisfiesExactly(
+                        line -> assertThat(line.toString()).contains("Config/Purge", "retired", "default"),
+                        line -> assertThat(line.toString()).contains("Review/Approve"));
+        assertThat(acts.get(0).path("revision")).isEqualTo(acts.get(1).path("revision"));
+    }
+
     private static List<JsonNode> events(String event) throws IOException {
         return node.newLines().stream()
                 .filter(line -> line.path("event").asText().equals(event))

@@ -37,7 +37,8 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     /** The latest attempt; null if none has found an approvable request, as in the retry of a finished approval. */
     private volatile @Nullable Attempt attempt;
 
-    private record Attempt(StoredRequest request, Map<ByteString, Long> baseRows, Change<?> write) {}
+    private record Attempt(
+            StoredRequest request, Map<ByteString, Long> baseRows, RequestedWrite requested, Change<?> write) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
         this.context = context;
@@ -61,10 +62,8 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     private Attempt prepare(KeyspaceView view) {
         StoredRequest request = context.reviewers().find(view, caller, decision.getId());
         context.reviewers().requireApprovable(view, caller, request);
-        return new Attempt(
-                request,
-                request.baseRows(view),
-                context.contents().read(view, request).prepare(context.writes(), caller));
+        RequestedWrite requested = context.contents().read(view, request);
+        return new Attempt(request, request.baseRows(view), requested, requested.prepare(context.writes(), caller));
     }
 
     @Override
@@ -89,6 +88,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         ofWrite.getTxnBuilder().removeResults(result.getTxn().getResultsCount() - 1);
         Attempt made = attempt;
         if (made != null) {
+            audit(made.requested(), result.getRevision());
             // The write logs the protection that it has removed.
             made.write().response(ofWrite.build());
         }
@@ -97,6 +97,13 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
                 .setRequest(closed.toProto())
                 .addAllOutcomes(outcomes(closed, ofWrite.build()))
                 .build();
+    }
+
+    /** The approval's own line has only the request's id, and no history of versions leads from that id to these writes. */
+    private void audit(RequestedWrite write, long revision) {
+        write.adminMethod().ifPresent(method -> context.config()
+                .authorizer()
+                .recordAdminAction(caller, method.getFullMethodName(), write.requestIn(caller.namespace()), revision));
     }
 
     private static List<ConfigOutcome> outcomes(StoredRequest request, CommandResult result) {

@@ -5,6 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ReviewChange;
 import dev.store.raft.Caller;
@@ -16,8 +17,10 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.StaleRequests;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The write that a change request holds, with the properties that all kinds of writes share.
@@ -80,6 +83,24 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
 
     String kind() {
         return change.getWriteCase().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The method that makes this write directly, if that is an administrative action. */
+    Optional<MethodDescriptor<?, ?>> adminMethod() {
+        return switch (change.getWriteCase()) {
+            case PURGE -> Optional.of(ConfigGrpc.getPurgeMethod());
+            case SET_SCHEMA -> Optional.of(ConfigGrpc.getSetSchemaMethod());
+            case DELETE_SCHEMA -> Optional.of(ConfigGrpc.getDeleteSchemaMethod());
+            case SET_RETENTION -> Optional.of(ConfigGrpc.getSetRetentionMethod());
+            case PUBLISH, DELETE, ROLLBACK, START_GRAY, PROMOTE_GRAY, WRITE_NOT_SET -> Optional.empty();
+        };
+    }
+
+    /** The request with its namespace, which a change may leave empty. */
+    Message requestIn(String namespace) {
+        return request.toBuilder()
+                .setField(request.getDescriptorForType().findFieldByName("namespace"), namespace)
+                .build();
     }
 
     /** The value of a string field; empty if this kind of write has no such field. */
