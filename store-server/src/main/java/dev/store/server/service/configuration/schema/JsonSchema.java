@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import com.networknt.schema.Error;
-import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -14,7 +12,6 @@ import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.regex.RegularExpressionFactory;
-import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.RegexText;
@@ -22,11 +19,9 @@ import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonContent;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -34,9 +29,6 @@ import java.util.Set;
  * which runs in linear time.
  */
 public final class JsonSchema {
-    /** The most violations that are reported. */
-    private static final int MAX_VIOLATIONS = 100;
-
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
     private static final RegularExpressionFactory RE2 = JsonSchema::pattern;
 
@@ -49,27 +41,6 @@ public final class JsonSchema {
     public record Violation(String path, String reason, String property) {
         public Violation(String path, String reason) {
             this(path, reason, "");
-        }
-    }
-
-    private static final class LimitReached extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        LimitReached() {
-            super(null, null, false, false);
-        }
-    }
-
-    /** Aborts validation at the limit, because every value may violate every rule. */
-    private static final class Errors extends ArrayList<Error> {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public boolean add(Error error) {
-            if (size() > MAX_VIOLATIONS) {
-                throw new LimitReached();
-            }
-            return super.add(error);
         }
     }
 
@@ -95,11 +66,11 @@ public final class JsonSchema {
         checkParts(node);
         try {
             SchemaRegistry registry = registry(version);
-            List<Error> errors = registry.getSchema(SchemaLocation.of(version.getDialectId()))
-                    .validate(node);
+            List<Violation> errors =
+                    BoundedEvaluation.violations(registry.getSchema(SchemaLocation.of(version.getDialectId())), node);
             if (!errors.isEmpty()) {
-                Error first = errors.get(0);
-                throw malformed(" at \"" + first.getInstanceLocation() + "\": " + first.getMessage()
+                Violation first = errors.get(0);
+                throw malformed(" at \"" + first.path() + "\": " + first.reason()
                         + " (expected: a schema of " + version.getDialectId() + ")");
             }
             Schema schema = registry.getSchema(node);
@@ -115,31 +86,11 @@ public final class JsonSchema {
 
     /** The schema violations of some content. */
     public List<Violation> violations(JsonNode content) {
-        List<Violation> violations = new ArrayList<>();
-        Errors found = new Errors();
         try {
-            try {
-                schema.validate(content, (ExecutionContext context) -> context.setErrors(found));
-            } catch (LimitReached e) {
-                // Report the violations found so far.
-            }
-            for (Error error : found.subList(0, Math.min(found.size(), MAX_VIOLATIONS))) {
-                violations.add(new Violation(
-                        shortened(error.getInstanceLocation().toString()),
-                        shortened(error.getMessage()),
-                        Objects.requireNonNullElse(error.getProperty(), "")));
-            }
+            return BoundedEvaluation.violations(schema, content);
         } catch (RuntimeException | StackOverflowError e) {
-            violations.add(new Violation("", "the schema cannot be evaluated: " + e));
+            return List.of(new Violation("", "the schema cannot be evaluated: " + e));
         }
-        return violations;
-    }
-
-    /** Truncates a reason, which can quote arbitrarily long parts of the schema or content. */
-    private static String shortened(String text) {
-        return text.length() <= Limits.CONFIG_TEXT_CHARACTERS
-                ? text
-                : text.substring(0, Limits.CONFIG_TEXT_CHARACTERS - 1) + "…";
     }
 
     private static SchemaRegistry registry(SpecificationVersion version) {
