@@ -28,7 +28,7 @@ final class ConfigLoader {
     private final ImportNode.Children root;
     private final Set<ConfigKey> loaded = new HashSet<>();
     private final List<SpringDocument> unconditional = new ArrayList<>();
-    private final SpringPlaceholders placeholders = new SpringPlaceholders(this::lookUp, MAX_DIRECTIVE_CHARACTERS);
+    private final SpringPlaceholders placeholders;
     private int documentCount;
     private int importCount;
 
@@ -44,6 +44,7 @@ final class ConfigLoader {
     private ConfigLoader(SpringEntrySource entries, ConfigRequest request, String group) {
         this.entries = entries;
         this.request = request;
+        this.placeholders = new SpringPlaceholders(this::lookUp, MAX_DIRECTIVE_CHARACTERS, entries.budget());
         this.root = new ImportNode.Children(List.of(ImportLocation.root(group)));
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Merges the documents of an application, for the responses that are a single file. */
 final class MergedProperties {
     private static final String ENCRYPTED = "{cipher}";
+    private static final long MAP_ENTRY_BYTES = 50;
 
     private MergedProperties() {}
 
@@ -19,13 +20,18 @@ final class MergedProperties {
      *
      * @param documents by falling precedence
      */
-    static Map<String, Object> of(List<SpringDocument> documents) {
+    static Map<String, Object> of(List<SpringDocument> documents, ResponseBudget budget) {
         Map<String, Object> merged = new LinkedHashMap<>();
         Map<String, Map<String, Object>> lists = new LinkedHashMap<>();
         for (int i = documents.size() - 1; i >= 0; i--) {
             Map<String, Map<String, Object>> ownLists = new LinkedHashMap<>();
             documents.get(i).properties().forEach((name, property) -> {
                 int bracket = name.indexOf('[');
+                // A list item is in two maps, and may be the only item of its list.
+                budget.charge(bracket < 0 ? MAP_ENTRY_BYTES : 2 * MAP_ENTRY_BYTES);
+                if (bracket >= 0 && !ownLists.containsKey(name.substring(0, bracket))) {
+                    budget.charge(5 * MAP_ENTRY_BYTES + 2L * bracket);
+                }
                 Map<String, Object> target = bracket < 0
                         ? merged
                         : ownLists.computeIfAbsent(name.substring(0, bracket), list -> new LinkedHashMap<>());
@@ -39,10 +45,21 @@ final class MergedProperties {
     }
 
     /** Returns a resolver for placeholders that refer to these documents. */
-    static SpringPlaceholders placeholders(List<SpringDocument> documents) {
+    static SpringPlaceholders placeholders(List<SpringDocument> documents, ResponseBudget budget) {
         Map<String, Property> all = new HashMap<>();
-        documents.forEach(document -> document.properties().forEach(all::putIfAbsent));
-        return new SpringPlaceholders(name -> text(name, all.get(name)), 4L * Limits.CONFIG_TREE_BYTES);
+        return new SpringPlaceholders(
+                name -> {
+                    // Filled on first use, so that a configuration without placeholders does not pay for it.
+                    if (all.isEmpty()) {
+                        for (SpringDocument document : documents) {
+                            budget.charge(MAP_ENTRY_BYTES * document.properties().size());
+                            document.properties().forEach(all::putIfAbsent);
+                        }
+                    }
+                    return text(name, all.get(name));
+                },
+                4L * Limits.CONFIG_TREE_BYTES,
+                budget);
     }
 
     private static @Nullable String text(String name, @Nullable Property property) {

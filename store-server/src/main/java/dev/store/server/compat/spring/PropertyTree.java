@@ -17,19 +17,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class PropertyTree {
     private static final Pattern INDEX = Pattern.compile("\\[([0-9]{1,9})]");
+    private static final long ENTRY_BYTES = 90;
+    private static final long CONTAINER_BYTES = 140;
+    private static final long ITEM_BYTES = 10;
 
     private final Map<String, Object> root = new LinkedHashMap<>();
     private final Set<String> names;
     private final Set<String> listNames = new HashSet<>();
+    private final ResponseBudget budget;
+    private final long extraNodeBytes;
     private long nodes;
     private long prefixCharacters;
 
-    private PropertyTree(Set<String> names) {
+    private PropertyTree(Set<String> names, ResponseBudget budget, long extraNodeBytes) {
         this.names = names;
+        this.budget = budget;
+        this.extraNodeBytes = extraNodeBytes;
     }
 
-    static Map<String, Object> of(Map<String, Object> properties) {
-        PropertyTree tree = new PropertyTree(properties.keySet());
+    /** Builds the tree, and charges {@code extraNodeBytes} for what the caller will allocate for each node. */
+    static Map<String, Object> of(Map<String, Object> properties, ResponseBudget budget, long extraNodeBytes) {
+        PropertyTree tree = new PropertyTree(properties.keySet(), budget, extraNodeBytes);
         properties.keySet().forEach(tree::noteLists);
         properties.forEach(tree::put);
         return tree.root;
@@ -42,7 +50,9 @@ final class PropertyTree {
             throw invalid(name, "is nested too deeply");
         }
         for (Matcher index = INDEX.matcher(name); index.find(); ) {
-            listNames.add(name.substring(0, index.start()));
+            if (listNames.add(name.substring(0, index.start()))) {
+                budget.charge(ENTRY_BYTES + 2L * index.start());
+            }
         }
     }
 
@@ -58,6 +68,7 @@ final class PropertyTree {
             boolean list = path.get(i + 1) instanceof Integer;
             Object child = get(parent, step);
             if (child == null) {
+                budget.charge(CONTAINER_BYTES);
                 child = list ? new ArrayList<>() : new LinkedHashMap<>();
                 set(parent, step, child, name);
             } else if (list ? !(child instanceof List) : !(child instanceof Map)) {
@@ -136,22 +147,23 @@ final class PropertyTree {
     private void set(Object parent, Object step, Object value, String name) {
         if (step instanceof Integer index) {
             List<@Nullable Object> list = (List<@Nullable Object>) parent;
-            count(Math.max(0, index + 1 - list.size()), name);
+            count(Math.max(0, index + 1 - list.size()), ITEM_BYTES, name);
             while (list.size() <= index) {
                 list.add(null);
             }
             list.set(index, value);
         } else {
-            count(1, name);
+            count(1, ENTRY_BYTES + 2L * step.toString().length(), name);
             ((Map<Object, Object>) parent).put(step, value);
         }
     }
 
-    private void count(int added, String name) {
+    private void count(int added, long bytesEach, String name) {
         nodes += added;
         if (nodes > 4L * Limits.CONFIG_CONTENT_VALUES) {
             throw invalid(name, "makes the response too large");
         }
+        budget.charge(added * (bytesEach + extraNodeBytes));
     }
 
     private static RuntimeException invalid(String name, String reason) {

@@ -36,6 +36,7 @@ final class SpringEntrySnapshot implements SpringEntrySource {
 
     private final EntryReader reader;
     private final LongConsumer reserve;
+    private final ResponseBudget budget;
     private final Executor worker;
     private final Set<ConfigKey> requested = new LinkedHashSet<>();
     private final Map<ConfigKey, ConfigEntry> entries = new HashMap<>();
@@ -61,9 +62,10 @@ final class SpringEntrySnapshot implements SpringEntrySource {
      * @param reserve receives the total size before contents are read, and may throw to postpone the request
      * @param worker runs the computation
      */
-    SpringEntrySnapshot(EntryReader reader, LongConsumer reserve, Executor worker) {
+    SpringEntrySnapshot(EntryReader reader, LongConsumer reserve, ResponseBudget budget, Executor worker) {
         this.reader = reader;
         this.reserve = reserve;
+        this.budget = budget;
         this.worker = worker;
     }
 
@@ -94,7 +96,9 @@ final class SpringEntrySnapshot implements SpringEntrySource {
             throw new StoreException(
                     ErrorCode.OVERLOADED, "the entries changed during each of " + ATTEMPTS + " reads; try again");
         }
-        return new SpringEntrySnapshot(reader, reserve, worker).compute(computation, attempt + 1);
+        entries.clear();
+        parsed.clear();
+        return new SpringEntrySnapshot(reader, reserve, budget.renewed(), worker).compute(computation, attempt + 1);
     }
 
     private CompletableFuture<Boolean> isCurrent() {
@@ -128,6 +132,7 @@ final class SpringEntrySnapshot implements SpringEntrySource {
     private void add(ConfigEntry entry) {
         bytes += entry.getSizeBytes();
         checkSize(bytes);
+        budget.charge(entry.getSerializedSize());
         if (entry.hasKey()) {
             entries.put(entry.getKey(), entry);
         }
@@ -146,6 +151,11 @@ final class SpringEntrySnapshot implements SpringEntrySource {
     }
 
     @Override
+    public ResponseBudget budget() {
+        return budget;
+    }
+
+    @Override
     public List<ConfigEntry> existing(List<ConfigKey> keys) {
         List<ConfigKey> missing = keys.stream()
                 .filter(key -> !requested.contains(key) && EntryReader.isValid(key))
@@ -160,7 +170,7 @@ final class SpringEntrySnapshot implements SpringEntrySource {
     @Override
     public List<SpringDocument> documents(ConfigEntry entry) {
         return parsed.computeIfAbsent(entry.getKey(), key -> {
-            List<SpringDocument> documents = SpringDocument.parse(entry);
+            List<SpringDocument> documents = SpringDocument.parse(entry, budget);
             propertyCharacters +=
                     documents.stream().mapToLong(SpringDocument::characters).sum();
             if (propertyCharacters > MAX_PROPERTY_CHARACTERS) {

@@ -11,4 +11,7 @@ interface SpringEntrySource {
 
     /** Returns the documents of an entry, in the order of the file. */
     List<SpringDocument> documents(ConfigEntry entry);
+
+    /** Returns the budget of the response that is built from these entries. */
+    ResponseBudget budget();
 }

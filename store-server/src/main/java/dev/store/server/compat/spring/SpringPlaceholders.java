@@ -18,6 +18,7 @@ final class SpringPlaceholders {
 
     private final Function<String, @Nullable String> properties;
     private final long maxCharacters;
+    private final ResponseBudget budget;
     private final Set<String> inProgress = new LinkedHashSet<>();
     private long characters;
 
@@ -36,9 +37,10 @@ final class SpringPlaceholders {
      *
      * @param maxCharacters limits the characters that all calls together may scan and produce
      */
-    SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters) {
+    SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters, ResponseBudget budget) {
         this.properties = properties;
         this.maxCharacters = maxCharacters;
+        this.budget = budget;
     }
 
     /** Resolves a plain file, a value of the {@code .properties} response or a directive. */
@@ -149,5 +151,7 @@ final class SpringPlaceholders {
             throw SpringErrors.badRequest(
                     "placeholders expand to more than " + maxCharacters + " characters; use fewer or shorter values");
         }
+        // The result is copied while it grows, and again when it is complete.
+        budget.charge(6L * length);
     }
 }

@@ -1,12 +1,13 @@
 package dev.store.server.compat.spring;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.server.core.spring.Property;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ record SpringResponses(
     record Response(MediaType type, HttpData body, List<String> emptyGroups) {}
 
     Response compute(SpringEntrySource entries) {
+        ResponseBudget budget = entries.budget();
         ConfigEntry file = request.form() == ConfigRequest.ResponseFormat.PLAIN_FILE ? plainFile(entries) : null;
         List<SpringDocument> documents = new ArrayList<>();
         List<String> emptyGroups = new ArrayList<>();
@@ -52,16 +54,18 @@ record SpringResponses(
                     binary ? MediaType.OCTET_STREAM : MediaType.PLAIN_TEXT_UTF_8,
                     HttpData.ofUtf8(
                             resolve && !binary
-                                    ? MergedProperties.placeholders(documents).resolve(text)
+                                    ? MergedProperties.placeholders(documents, budget).resolve(text)
                                     : text),
                     emptyGroups);
         }
         return switch (request.form()) {
-            case JSON -> new Response(MediaType.JSON, json(MergedFiles.tree(documents, resolve)), emptyGroups);
-            case PROPERTIES -> text(MergedFiles.properties(documents, resolve), emptyGroups);
-            case YAML -> text(MergedFiles.yaml(documents, resolve), emptyGroups);
+            case JSON ->
+                new Response(MediaType.JSON, json(MergedFiles.tree(documents, resolve, budget), budget), emptyGroups);
+            case PROPERTIES -> text(MergedFiles.properties(documents, resolve, budget), emptyGroups);
+            case YAML -> text(MergedFiles.yaml(documents, resolve, budget), emptyGroups);
             case SOURCES, PLAIN_FILE ->
-                new Response(accepted.equals(V2) ? V2 : MediaType.JSON, json(environment(documents)), emptyGroups);
+                new Response(
+                        accepted.equals(V2) ? V2 : MediaType.JSON, json(environment(documents), budget), emptyGroups);
         };
     }
 
@@ -100,8 +104,8 @@ record SpringResponses(
     }
 
     private Map<String, Object> source(SpringDocument document) {
-        Map<String, Object> values = new LinkedHashMap<>();
-        document.properties().forEach((name, property) -> values.put(name, value(name, property)));
+        // A view, because a copy with origins would take as much memory as the properties.
+        Map<String, Object> values = Maps.transformEntries(document.properties(), this::value);
         return pair("name", document.name(), "source", values);
     }
 
@@ -126,10 +130,16 @@ record SpringResponses(
         return new Response(MediaType.PLAIN_TEXT_UTF_8, HttpData.ofUtf8(text), emptyGroups);
     }
 
-    private static HttpData json(Object tree) {
+    private static HttpData json(Object tree, ResponseBudget budget) {
+        ResponseBudget.Body body = budget.newBody();
         try {
-            return HttpData.wrap(JSON.writeValueAsBytes(tree));
-        } catch (JsonProcessingException e) {
+            JSON.writeValue(body, tree);
+            return HttpData.wrap(body.toByteArray());
+        } catch (IOException e) {
+            // Jackson wraps the refusals of the budget and of encrypted values.
+            if (e.getCause() instanceof RuntimeException refusal) {
+                throw refusal;
+            }
             throw new IllegalStateException("cannot write the response as JSON", e);
         }
     }

@@ -6,18 +6,24 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.ConfigInstance;
+import dev.store.raft.HeapScale;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Serves the Spring Cloud Config Server's HTTP API below {@code /spring/}. */
 final class SpringService implements NonStreamingService {
@@ -28,6 +34,11 @@ final class SpringService implements NonStreamingService {
 
     private static final List<MediaType> OFFERED =
             List.of(MediaType.JSON, SpringResponses.V2, MediaType.PLAIN_TEXT_UTF_8, MediaType.OCTET_STREAM);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Delays Armeria's own timeout, which has no reason in its response and releases the permit of running work. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
 
     private final AdapterCalls store;
     private final CloudPlatform platform;
@@ -68,11 +79,13 @@ final class SpringService implements NonStreamingService {
                 new EntryReader(store.channelFor(context), headers.get("x-store-namespace", ""), instance(headers));
         boolean resolve = request.form() == ConfigRequest.ResponseFormat.SOURCES || resolvePlaceholders(context);
         MediaType accepted = accepted(headers);
+        LongConsumer admission = admission(context);
         return groups(reader, request)
                 .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
                 .thenCompose(responses -> LargeHttpResponses.gather(context, () -> new SpringEntrySnapshot(
                                 reader,
                                 bytes -> LargeHttpResponses.need(context, bytes),
+                                new ResponseBudget(ResponseBudget.MAX_BYTES, admission),
                                 context.blockingTaskExecutor())
                         .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
@@ -81,6 +94,22 @@ final class SpringService implements NonStreamingService {
                                 .mapHeaders(sent -> sent.toBuilder()
                                         .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                                         .build())));
+    }
+
+    /** Returns the listener of a budget. It stops a request that has timed out, and gets the permit for a large one. */
+    private static LongConsumer admission(ServiceRequestContext context) {
+        long start = System.nanoTime();
+        context.setRequestTimeout(TimeoutMode.EXTEND, GRACE);
+        return heapBytes -> {
+            if (System.nanoTime() - start > TIMEOUT.toNanos() || context.log().isComplete()) {
+                throw new StoreException(
+                        ErrorCode.OVERLOADED,
+                        "the response was not built within " + TIMEOUT.toSeconds()
+                                + " s; retry, or use fewer properties");
+            }
+            // A response is large from 1 MiB of a default heap.
+            LargeHttpResponses.need(context, heapBytes * HeapScale.divisor() / 16);
+        };
     }
 
     private static CompletableFuture<List<String>> groups(EntryReader reader, ConfigRequest request) {

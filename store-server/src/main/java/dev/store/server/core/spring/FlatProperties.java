@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Collects the flattened documents of one file, and limits their size, which aliases and long prefixes can multiply. */
 final class FlatProperties {
@@ -14,8 +15,14 @@ final class FlatProperties {
     private static final long MAX_CHARACTERS = 4L * Limits.CONFIG_TREE_BYTES;
 
     private final List<Map<String, Property>> documents = new ArrayList<>();
+    private final BiConsumer<String, Property> listener;
     private long characters;
     private int steps;
+
+    /** The listener receives each property before it is stored, and may throw to stop the reading. */
+    FlatProperties(BiConsumer<String, Property> listener) {
+        this.listener = listener;
+    }
 
     /** Returns the name of a map entry or a list item. */
     String child(String parent, String key) {
@@ -32,6 +39,7 @@ final class FlatProperties {
 
     void put(String name, Property property) {
         charge(property.text().length());
+        listener.accept(name, property);
         documents.get(documents.size() - 1).put(name, property);
     }
 

@@ -8,6 +8,7 @@ import dev.store.api.Limits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Reads JSON into the same properties that Spring Boot's YAML parser would produce. */
 public final class SpringJson {
@@ -19,17 +20,18 @@ public final class SpringJson {
                     .build())
             .build();
 
-    private final FlatProperties flat = new FlatProperties();
+    private final FlatProperties flat;
     private final JsonParser parser;
 
-    private SpringJson(JsonParser parser) {
+    private SpringJson(JsonParser parser, BiConsumer<String, Property> listener) {
+        this.flat = new FlatProperties(listener);
         this.parser = parser;
     }
 
     /** Returns the properties as one document, or no document for {@code null}. */
-    public static List<Map<String, Property>> read(String json) {
+    public static List<Map<String, Property>> read(String json, BiConsumer<String, Property> listener) {
         try (JsonParser parser = JSON.createParser(json)) {
-            SpringJson reader = new SpringJson(parser);
+            SpringJson reader = new SpringJson(parser, listener);
             JsonToken first = parser.nextToken();
             if (first != null && first != JsonToken.VALUE_NULL) {
                 reader.flat.startDocument();

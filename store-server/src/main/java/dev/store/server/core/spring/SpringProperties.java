@@ -3,6 +3,7 @@ package dev.store.server.core.spring;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -13,7 +14,7 @@ public final class SpringProperties {
     private static final Pattern SEPARATOR = Pattern.compile("[#!]---[ \t\f]*");
     private static final int END = -1;
 
-    private final FlatProperties flat = new FlatProperties();
+    private final FlatProperties flat;
     private final String text;
     private int next;
     private int line = 1;
@@ -24,7 +25,8 @@ public final class SpringProperties {
 
     private boolean escaped;
 
-    private SpringProperties(String text) {
+    private SpringProperties(String text, BiConsumer<String, Property> listener) {
+        this.flat = new FlatProperties(listener);
         this.text = text;
     }
 
@@ -33,8 +35,8 @@ public final class SpringProperties {
      *
      * @throws UnreadableFileException for a malformed Unicode escape
      */
-    public static List<Map<String, Property>> read(String text) {
-        return new SpringProperties(text.replace("\r\n", "\n").replace('\r', '\n')).documents();
+    public static List<Map<String, Property>> read(String text, BiConsumer<String, Property> listener) {
+        return new SpringProperties(text.replace("\r\n", "\n").replace('\r', '\n'), listener).documents();
     }
 
     private List<Map<String, Property>> documents() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -26,17 +27,19 @@ public final class SpringYaml {
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .build();
 
-    private final FlatProperties flat = new FlatProperties();
+    private final FlatProperties flat;
 
-    private SpringYaml() {}
+    private SpringYaml(BiConsumer<String, Property> listener) {
+        this.flat = new FlatProperties(listener);
+    }
 
     /**
      * Returns the properties of each document that is not empty.
      *
      * @throws UnreadableFileException if Spring Boot would reject the file
      */
-    public static List<Map<String, Property>> read(String text) {
-        SpringYaml reader = new SpringYaml();
+    public static List<Map<String, Property>> read(String text, BiConsumer<String, Property> listener) {
+        SpringYaml reader = new SpringYaml(listener);
         try {
             for (Node document : new Compose(SETTINGS).composeAllFromString(text)) {
                 reader.document(document);

@@ -1,5 +1,6 @@
 package dev.store.server.compat.spring;
 
+import static dev.store.server.compat.spring.FakeEntries.unlimited;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,9 +25,9 @@ class ConfigLoaderTest {
     void aPropertiesFileHasSeveralDocuments() {
         String file = "a=base\r\n#---\r\nspring.config.activate.on-profile=prod\r\na=prod\r\n!---\r\nlist[]=é, 2\r\n";
 
-        assertThat(MergedFiles.properties(load("app.properties", file, "default"), true))
+        assertThat(MergedFiles.properties(load("app.properties", file, "default"), true, unlimited()))
                 .isEqualTo("a: base\nlist[0]: é\nlist[1]: 2\n");
-        assertThat(MergedProperties.of(load("app.properties", file, "prod"))).containsEntry("a", "prod");
+        assertThat(MergedProperties.of(load("app.properties", file, "prod"), unlimited())).containsEntry("a", "prod");
     }
 
     @ParameterizedTest
@@ -78,7 +79,7 @@ class ConfigLoaderTest {
         List<SpringDocument> documents =
                 load("app.yml", "a: [0644, yes, off, 1_000, 12:30, 0.75, '0644', 'no', 08, ~]", "x");
 
-        assertThat(MergedFiles.yaml(documents, true).replace("\n- ", " "))
+        assertThat(MergedFiles.yaml(documents, true, unlimited()).replace("\n- ", " "))
                 .isEqualTo("a: 420 true false 1000 750 0.75 '0644' 'no' '08' ''\n");
     }
 
@@ -96,9 +97,9 @@ class ConfigLoaderTest {
                 .hasMessageContaining("more than 100 imports");
         assertThatThrownBy(() -> load("app.properties", "a=1\n#---\n".repeat(2_001), "x"))
                 .hasMessageContaining("more than 2000 documents");
-        assertThatThrownBy(() -> MergedFiles.tree(load("app.properties", "a[999999999]=1", "x"), true))
+        assertThatThrownBy(() -> MergedFiles.tree(load("app.properties", "a[999999999]=1", "x"), true, unlimited()))
                 .hasMessageContaining("too large");
-        assertThatThrownBy(() -> MergedFiles.properties(load("app.properties", doubling, "x"), true))
+        assertThatThrownBy(() -> MergedFiles.properties(load("app.properties", doubling, "x"), true, unlimited()))
                 .hasMessageContaining("placeholders expand to more than");
     }
 }

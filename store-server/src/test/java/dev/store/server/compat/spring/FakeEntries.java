@@ -9,7 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Configuration entries in memory, by name. Their type follows from the extension. */
-record FakeEntries(Map<String, String> files) implements SpringEntrySource {
+record FakeEntries(Map<String, String> files, ResponseBudget budget) implements SpringEntrySource {
+    FakeEntries(Map<String, String> files) {
+        this(files, unlimited());
+    }
+
+    static ResponseBudget unlimited() {
+        return new ResponseBudget(Long.MAX_VALUE, bytes -> {});
+    }
+
     /** Loads the application {@code app}. */
     List<SpringDocument> load(String profiles, CloudPlatform platform) {
         return ConfigLoader.load(this, ConfigRequest.parse("app/" + profiles, false), "g", platform);
@@ -36,6 +44,6 @@ record FakeEntries(Map<String, String> files) implements SpringEntrySource {
 
     @Override
     public List<SpringDocument> documents(ConfigEntry entry) {
-        return SpringDocument.parse(entry);
+        return SpringDocument.parse(entry, budget);
     }
 }

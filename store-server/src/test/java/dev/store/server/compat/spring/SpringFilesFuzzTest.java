@@ -1,5 +1,6 @@
 package dev.store.server.compat.spring;
 
+import static dev.store.server.compat.spring.FakeEntries.unlimited;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.Fuzz;
@@ -46,9 +47,9 @@ class SpringFilesFuzzTest {
         Fuzz.damage(List.of(sample), text -> {
             try {
                 List<SpringDocument> documents = new FakeEntries(Map.of(name, text)).load("prod", CloudPlatform.NONE);
-                assertThat(MergedFiles.properties(documents, false).lines())
-                        .hasSize(MergedProperties.of(documents).size());
-                assertThat(MergedFiles.yaml(documents, true)).isNotEmpty();
+                assertThat(MergedFiles.properties(documents, false, unlimited()).lines())
+                        .hasSize(MergedProperties.of(documents, unlimited()).size());
+                assertThat(MergedFiles.yaml(documents, true, unlimited())).isNotEmpty();
             } catch (SpringErrors.RequestException e) {
                 assertThat(e.getMessage()).isNotBlank();
             }

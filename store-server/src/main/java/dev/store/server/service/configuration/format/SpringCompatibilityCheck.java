@@ -139,7 +139,7 @@ public final class SpringCompatibilityCheck {
     }
 
     private static Optional<String> inProperties(String text, JsonNode tree) {
-        List<Map<String, Property>> documents = SpringProperties.read(text);
+        List<Map<String, Property>> documents = SpringProperties.read(text, (name, property) -> {});
         if (documents.size() > 1) {
             return Optional.of("Spring splits it into " + documents.size()
                     + " documents at #---, but the schema sees one; publish one entry for each profile");
