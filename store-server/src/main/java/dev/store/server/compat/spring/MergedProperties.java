@@ -52,7 +52,8 @@ final class MergedProperties {
                     // Filled on first use, so that a configuration without placeholders does not pay for it.
                     if (all.isEmpty()) {
                         for (SpringDocument document : documents) {
-                            budget.charge(MAP_ENTRY_BYTES * document.properties().size());
+                            budget.charge(
+                                    MAP_ENTRY_BYTES * document.properties().size());
                             document.properties().forEach(all::putIfAbsent);
                         }
                     }

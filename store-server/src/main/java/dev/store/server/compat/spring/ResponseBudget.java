@@ -3,6 +3,7 @@ package dev.store.server.compat.spring;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.memory.ResponseMemory;
 import dev.store.server.core.spring.Property;
 import java.io.OutputStream;
 import java.util.function.LongConsumer;
@@ -12,9 +13,7 @@ import java.util.function.LongConsumer;
  * property takes 20 times its size, and aliases, placeholders and list indexes expand further. Not thread-safe.
  */
 final class ResponseBudget {
-    /** Most of the heap that an idle member leaves free. Large responses are built one at a time. */
-    static final long MAX_BYTES = Math.max(8L << 20, (Runtime.getRuntime().maxMemory() - (48L << 20)) / 8 * 7);
-
+    private static final long IDLE_MEMBER_BYTES = 48L << 20;
     private static final long PROPERTY_BYTES = 220;
 
     private final long maxBytes;
@@ -29,6 +28,12 @@ final class ResponseBudget {
     ResponseBudget(long maxBytes, LongConsumer listener) {
         this.maxBytes = maxBytes;
         this.listener = listener;
+    }
+
+    /** Most of the heap that the member and its client data leave free. Large responses are built one at a time. */
+    static long availableBytes() {
+        long used = IDLE_MEMBER_BYTES + ResponseMemory.ofProcess().heapOfClientData();
+        return Math.max(8L << 20, (Runtime.getRuntime().maxMemory() - used) / 8 * 7);
     }
 
     /** Returns an unused budget with the same limit and listener. */

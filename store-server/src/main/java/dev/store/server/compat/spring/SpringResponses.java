@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,8 @@ record SpringResponses(
                     binary ? MediaType.OCTET_STREAM : MediaType.PLAIN_TEXT_UTF_8,
                     HttpData.ofUtf8(
                             resolve && !binary
-                                    ? MergedProperties.placeholders(documents, budget).resolve(text)
+                                    ? MergedProperties.placeholders(documents, budget)
+                                            .resolve(text)
                                     : text),
                     emptyGroups);
         }
@@ -104,8 +106,10 @@ record SpringResponses(
     }
 
     private Map<String, Object> source(SpringDocument document) {
+        Map<String, Property> properties = document.properties();
         // A view, because a copy with origins would take as much memory as the properties.
-        Map<String, Object> values = Maps.transformEntries(document.properties(), this::value);
+        Map<String, Object> values =
+                Maps.asMap(properties.keySet(), name -> value(name, Objects.requireNonNull(properties.get(name))));
         return pair("name", document.name(), "source", values);
     }
 

@@ -85,7 +85,7 @@ final class SpringService implements NonStreamingService {
                 .thenCompose(responses -> LargeHttpResponses.gather(context, () -> new SpringEntrySnapshot(
                                 reader,
                                 bytes -> LargeHttpResponses.need(context, bytes),
-                                new ResponseBudget(ResponseBudget.MAX_BYTES, admission),
+                                new ResponseBudget(ResponseBudget.availableBytes(), admission),
                                 context.blockingTaskExecutor())
                         .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())

@@ -91,8 +91,13 @@ public final class ResponseMemory {
      */
     public long rangeBytes() {
         long heap = Runtime.getRuntime().maxMemory();
-        long left = heap - MEMBER_BYTES - heap / 6 - Math.min(heap / 5 * 2, 2 * clientDataBytes);
+        long left = heap - MEMBER_BYTES - heap / 6 - heapOfClientData();
         return Math.max(2L * Limits.PAGE_BYTES, left / 4 * 3);
+    }
+
+    /** The heap that client data takes at present, with its decoded instances. */
+    public long heapOfClientData() {
+        return Math.min(Runtime.getRuntime().maxMemory() / 5 * 2, 2 * clientDataBytes);
     }
 
     /**

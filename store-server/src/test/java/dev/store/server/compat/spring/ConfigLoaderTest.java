@@ -27,7 +27,8 @@ class ConfigLoaderTest {
 
         assertThat(MergedFiles.properties(load("app.properties", file, "default"), true, unlimited()))
                 .isEqualTo("a: base\nlist[0]: é\nlist[1]: 2\n");
-        assertThat(MergedProperties.of(load("app.properties", file, "prod"), unlimited())).containsEntry("a", "prod");
+        assertThat(MergedProperties.of(load("app.properties", file, "prod"), unlimited()))
+                .containsEntry("a", "prod");
     }
 
     @ParameterizedTest

@@ -77,7 +77,10 @@ public final class RetentionSweep {
     }
 
     /** @param last the entry after which the next batch starts; null at the end */
-    private record Batch(Command command, List<EntryName> evicted, @Nullable EntryName last) {}
+    private record Batch(
+            Command command,
+            List<EntryName> evicted,
+            @Nullable EntryName last) {}
 
     private void sweepEntries(String namespace, DeletedBudget budget) {
         EntryName position = new EntryName(namespace, "", "");

@@ -70,8 +70,8 @@ public final class JsonSchema {
                     BoundedEvaluation.violations(registry.getSchema(SchemaLocation.of(version.getDialectId())), node);
             if (!errors.isEmpty()) {
                 Violation first = errors.get(0);
-                throw malformed(" at \"" + first.path() + "\": " + first.reason()
-                        + " (expected: a schema of " + version.getDialectId() + ")");
+                throw malformed(" at \"" + first.path() + "\": " + first.reason() + " (expected: a schema of "
+                        + version.getDialectId() + ")");
             }
             Schema schema = registry.getSchema(node);
             schema.initializeValidators();

@@ -57,8 +57,8 @@ class BoundedEvaluationTest {
     @Test
     void theAnnotationsOfAValueOutliveThoseOfItsChildren() throws Exception {
         String child = "{'properties':{'x':true},'unevaluatedProperties':false}";
-        String schema = "{'unevaluatedProperties':false,'allOf':[" + times(12, "{'properties':{'p%':" + child + "}}")
-                + "]}";
+        String schema =
+                "{'unevaluatedProperties':false,'allOf':[" + times(12, "{'properties':{'p%':" + child + "}}") + "]}";
 
         assertThat(violations(schema, "{" + times(12, "'p%':{'x':1}") + "}")).isEmpty();
         assertThat(violations(schema, "{" + times(13, "'p%':{'x':1}") + "}"))
