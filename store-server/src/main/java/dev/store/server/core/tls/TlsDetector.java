@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * HTTP handlers, which therefore need not know about TLS, and it costs plain-text calls nothing.
  */
 final class TlsDetector extends OptionalSslHandler {
-    private final PortContexts contexts;
     private final MemberTls connections;
     private final Executor handshakes;
 
@@ -24,17 +23,16 @@ final class TlsDetector extends OptionalSslHandler {
      *
      * @param handshakes runs the CPU-intensive steps of the handshake
      */
-    TlsDetector(PortContexts contexts, MemberTls connections, Executor handshakes) {
-        super(contexts.jdk());
-        this.contexts = contexts;
+    TlsDetector(SslContext context, MemberTls connections, Executor handshakes) {
+        super(context);
         this.connections = connections;
         this.handshakes = handshakes;
     }
 
     @Override
-    protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext jdk) {
+    protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext tls) {
         Channel channel = context.channel();
-        SslHandler handler = contexts.newHandler(channel, handshakes);
+        SslHandler handler = tls.newHandler(context.alloc(), handshakes);
         MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();

@@ -37,10 +37,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HTTP port with TLS and client certificates. */
 @Timeout(60)
@@ -66,19 +65,16 @@ class EncryptedHttpPortTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"jdk", "boringssl"})
-    void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate(String provider) throws Exception {
+    @Test
+    void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate() throws Exception {
         TestCa ca = new TestCa(directory, "ca");
         ca.write("n1", "CN=n1", List.of("n1.member.store"));
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        Map<String, String> flags = ca.settings("n1", "accept");
-        flags.put("tls.provider", provider);
         Names names = new Names();
         try (EventLoops loops = new EventLoops();
                 NodeTls tls = NodeTls.open(
-                        SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), ca.settings("n1", "accept")))
                                 .settings()
                                 .tls(),
                         "n1");
