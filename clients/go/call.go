@@ -28,7 +28,6 @@ type caller struct {
 	*Client
 	total      time.Duration
 	perAttempt time.Duration
-	patience   func() time.Duration // Limits the wait for one member after an outage. Without it, the call does not wait.
 	mutates    bool
 	atMostOnce bool // The request may lack an operation id, so it is not repeated after an unknown outcome.
 }
@@ -52,8 +51,8 @@ func (c *Client) callsWithin(ttl time.Duration) caller {
 }
 
 // renewals returns the caller for renewals and heartbeats, which does not depend on the client's timeout.
-func (c *Client) renewals(ttl time.Duration, patience func() time.Duration) caller {
-	calls := caller{Client: c, total: min(ttl, 30*time.Second), patience: patience}
+func (c *Client) renewals(ttl time.Duration) caller {
+	calls := caller{Client: c, total: min(ttl, 30*time.Second)}
 	calls.perAttempt = calls.total
 	if len(c.members.all) > 1 {
 		calls.perAttempt = max(calls.total/9, minAttemptTimeout)
@@ -128,8 +127,7 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 		if !history.maybeApplied { // Members do not recognize the operation id under a token with other roles.
 			token = c.token.get(tokenReloadInterval)
 		}
-		began, wait := time.Now(), c.outageWait(m)
-		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, wait, attempt)
+		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, attempt)
 		if err == nil {
 			return nil
 		}
@@ -140,10 +138,6 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 		if c.atMostOnce && history.maybeApplied && ctx.Err() == nil && time.Now().Before(deadline) {
 			return history.result(err)
 		}
-		if wait > 0 && time.Since(began) >= wait {
-			// The next member gets an attempt at once, because little of the TTL is left.
-			deadline, attempts = time.Now().Add(max(time.Until(deadline), c.perAttempt)), 1
-		}
 		if err.Code == codeDeadline {
 			if timeouts++; timeouts == 3 {
 				c.perAttempt *= 3 // The whole cluster is slow, and short attempts would all fail.
@@ -153,19 +147,10 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 	}
 }
 
-// outageWait returns how much longer the call waits for the member after an outage.
-func (c caller) outageWait(m *member) time.Duration {
-	if c.patience == nil {
-		return 0
-	}
-	return c.members.outage.remaining(m, c.patience())
-}
-
-// try runs one attempt, whose timeout is at least wait, and records what its failure says about the member.
-func (c caller) try(ctx context.Context, m *member, left, wait time.Duration, attempt attemptFunc) *Error {
+// try runs one attempt, and records what its failure says about the member.
+func (c caller) try(ctx context.Context, m *member, left time.Duration, attempt attemptFunc) *Error {
 	began := time.Now()
-	left = max(left, wait)
-	deadline := began.Add(min(left, max(c.perAttempt, wait)))
+	deadline := began.Add(min(left, c.perAttempt))
 	attemptCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	sent, failure := attempt(attemptCtx, m)
@@ -174,7 +159,7 @@ func (c caller) try(ctx context.Context, m *member, left, wait time.Duration, at
 		return nil
 	}
 	err := translate(failure, sent)
-	if !err.Code.memberFault() || errors.Is(ctx.Err(), context.Canceled) || err.Code.starting() && c.outageWait(m) > 0 {
+	if !err.Code.memberFault() || errors.Is(ctx.Err(), context.Canceled) {
 		return err
 	}
 	timedOut := err.Code == codeDeadline || !time.Now().Before(deadline)

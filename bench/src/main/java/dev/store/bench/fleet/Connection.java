@@ -40,15 +40,10 @@ abstract class Connection {
 
     abstract boolean isIdle();
 
-    /** Whether a real client would have sent calls on it. If not, its member counts as unreachable. */
-    boolean hasCarriedCalls() {
-        return ready;
-    }
-
     /** Fails the calls in flight. */
     abstract void onClosed(StoreException cause);
 
-    final void connect(String source, int member, @Nullable SslContext tls, Effort effort, Runnable onClose) {
+    final void connect(String source, int member, @Nullable SslContext tls, Runnable onClose) {
         release = onClose;
         ChannelFuture connecting = new Bootstrap()
                 .group(generator.loop)
@@ -64,14 +59,13 @@ abstract class Connection {
             if (!done.isSuccess()) {
                 close(String.valueOf(done.cause()));
             } else if (!closed) {
-                establish(opened, tls, effort);
+                establish(opened, tls);
             }
         }));
     }
 
-    private void establish(Channel opened, @Nullable SslContext tls, Effort effort) {
+    private void establish(Channel opened, @Nullable SslContext tls) {
         established = true;
-        effort.connections++;
         opened.closeFuture().addListener(done -> close("the member closed the connection"));
         if (tls == null) {
             start(opened);
@@ -83,7 +77,6 @@ abstract class Connection {
         opened.pipeline().addLast(handshake, untilReady);
         handshake.handshakeFuture().addListener(done -> {
             if (done.isSuccess() && !closed) {
-                effort.handshakes++;
                 opened.pipeline().remove(untilReady);
                 start(opened);
             }
@@ -148,6 +141,6 @@ abstract class Connection {
         if (channel().isOpen()) {
             var unused = channel().close();
         }
-        onClosed(new StoreException(hasCarriedCalls() ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
+        onClosed(new StoreException(established ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
     }
 }

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class Fleet {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
-    /** Of all applications together. */
-    final Effort effort = new Effort();
-
     private final Generator generator;
     private final FleetSystem system;
     private final FleetOptions options;
@@ -49,8 +46,7 @@ final class Fleet {
                                         profile.address(),
                                         profile.number(),
                                         token,
-                                        system == FleetSystem.STORE_RELEASED,
-                                        effort),
+                                        system == FleetSystem.STORE_RELEASED),
                                 profile,
                                 options);
                         applications.add(application);

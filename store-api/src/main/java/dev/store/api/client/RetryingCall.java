@@ -427,11 +427,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
                             status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!isCancelled()) {
                 // Only here: a cancellation by the caller says nothing about the member's health.
-                if (error.code() == ErrorCode.UNREACHABLE && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                    endpoint.timedOutConnecting(channel);
-                } else {
-                    endpoint.failed(error.code(), channel);
-                }
+                endpoint.failed(error.code(), channel);
             }
             failed(error, endpoint);
         }
