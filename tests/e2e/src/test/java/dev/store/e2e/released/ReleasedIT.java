@@ -45,7 +45,10 @@ class ReleasedIT {
     @ParameterizedTest
     @MethodSource(ALL)
     void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
-        try (Cluster cluster = Cluster.create(1, ZooKeeperRecords.settings(ProductionRecords.SETTINGS))) {
+        Map<String, String> settings = ZooKeeperRecords.settings(ProductionRecords.SETTINGS);
+        // A sweep of the retention would change the revision that the commands print.
+        settings.put("history.check-interval", "1h");
+        try (Cluster cluster = Cluster.create(1, settings)) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
             node.start();
