@@ -28,6 +28,7 @@ type caller struct {
 	*Client
 	total      time.Duration
 	perAttempt time.Duration
+	patience   func() time.Duration // Limits the wait for one member after an outage. Without it, the call does not wait.
 	mutates    bool
 	atMostOnce bool // The request may lack an operation id, so it is not repeated after an unknown outcome.
 }
@@ -51,8 +52,8 @@ func (c *Client) callsWithin(ttl time.Duration) caller {
 }
 
 // renewals returns the caller for renewals and heartbeats, which does not depend on the client's timeout.
-func (c *Client) renewals(ttl time.Duration) caller {
-	calls := caller{Client: c, total: min(ttl, 30*time.Second)}
+func (c *Client) renewals(ttl time.Duration, patience func() time.Duration) caller {
+	calls := caller{Client: c, total: min(ttl, 30*time.Second), patience: patience}
 	calls.perAttempt = calls.total
 	if len(c.members.all) > 1 {
 		calls.perAttempt = max(calls.total/9, minAttemptTimeout)
@@ -127,7 +128,8 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 		if !history.maybeApplied { // Members do not recognize the operation id under a token with other roles.
 			token = c.token.get(tokenReloadInterval)
 		}
-		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, attempt)
+		began, wait := time.Now(), c.outageWait(m)
+		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, wait, attempt)
 		if err == nil {
 			return nil
 		}
@@ -138,6 +140,10 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 		if c.atMostOnce && history.maybeApplied && ctx.Err() == nil && time.Now().Before(deadline) {
 			return history.result(err)
 		}
+		if wait > 0 && time.Since(began) >= wait {
+			// The next member gets an attempt at once, because little of the TTL is left.
+			deadline, attempts = time.Now().Add(max(time.Until(deadline), c.perAttempt)), 1
+		}
 		if err.Code == codeDeadline {
 			if timeouts++; timeouts == 3 {
 				c.perAttempt *= 3 // The whole cluster is slow, and short attempts would all fail.
@@ -147,10 +153,19 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 	}
 }
 
-// try runs one attempt, and records what its failure says about the member.
-func (c caller) try(ctx context.Context, m *member, left time.Duration, attempt attemptFunc) *Error {
+// outageWait returns how much longer the call waits for the member after an outage.
+func (c caller) outageWait(m *member) time.Duration {
+	if c.patience == nil {
+		return 0
+	}
+	return c.members.outage.remaining(m, c.patience())
+}
+
+// try runs one attempt, whose timeout is at least wait, and records what its failure says about the member.
+func (c caller) try(ctx context.Context, m *member, left, wait time.Duration, attempt attemptFunc) *Error {
 	began := time.Now()
-	deadline := began.Add(min(left, c.perAttempt))
+	left = max(left, wait)
+	deadline := began.Add(min(left, max(c.perAttempt, wait)))
 	attemptCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	sent, failure := attempt(attemptCtx, m)
@@ -159,7 +174,7 @@ func (c caller) try(ctx context.Context, m *member, left time.Duration, attempt 
 		return nil
 	}
 	err := translate(failure, sent)
-	if !err.Code.memberFault() || errors.Is(ctx.Err(), context.Canceled) {
+	if !err.Code.memberFault() || errors.Is(ctx.Err(), context.Canceled) || err.Code.starting() && c.outageWait(m) > 0 {
 		return err
 	}
 	timedOut := err.Code == codeDeadline || !time.Now().Before(deadline)

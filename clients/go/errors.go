@@ -63,6 +63,11 @@ func (c Code) memberFault() bool {
 
 func (c Code) retryable() bool { return c.memberFault() || c == "QUOTA_RATE" }
 
+// starting reports whether a member that is still starting responds with this code.
+func (c Code) starting() bool {
+	return c == "NO_LEADER" || c == "NOT_READY" || c == "REVISION_NOT_REACHED"
+}
+
 // ambiguous reports whether an attempt that failed with this code may have been applied.
 func (c Code) ambiguous() bool {
 	switch c {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/keepalive"
 )
 
@@ -27,7 +26,7 @@ type member struct {
 
 	// A member limits the streams of a connection. Watches, observers and lock waits take one each, so they have a
 	// connection of their own, where they cannot starve calls, heartbeats and subscriptions.
-	calls, waits *grpc.ClientConn
+	calls, waits *connection
 
 	timingOutSince atomic.Pointer[time.Time] // The start of the first call that has timed out since the last success.
 
@@ -64,6 +63,7 @@ func (m *member) markUnresponsive() {
 type memberList struct {
 	all     []*member
 	current atomic.Pointer[member]
+	outage  outage
 }
 
 func newMemberList(s *settings) (*memberList, error) {
@@ -76,11 +76,6 @@ func newMemberList(s *settings) (*memberList, error) {
 		grpc.WithInitialConnWindowSize(4 * windowBytes),
 		grpc.WithIdleTimeout(2 * time.Minute),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second, PermitWithoutStream: true}),
-		// By default, gRPC waits for up to two minutes before it reconnects.
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           grpcbackoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.3, MaxDelay: time.Second},
-			MinConnectTimeout: 10 * time.Second,
-		}),
 	}
 	list := &memberList{}
 	for _, address := range s.endpoints {
@@ -89,11 +84,10 @@ func newMemberList(s *settings) (*memberList, error) {
 		m := &member{address: address}
 		m.responsive, m.endResponsive = context.WithCancel(context.Background())
 		list.all = append(list.all, m)
-		var err error
-		if m.calls, err = grpc.NewClient(target, options...); err == nil {
-			m.waits, err = grpc.NewClient(target, options...)
-		}
-		if err != nil {
+		dial := func() (*grpc.ClientConn, error) { return grpc.NewClient(target, options...) }
+		reached := func(ok bool) { list.outage.record(m, ok) }
+		m.calls, m.waits = newConnection(dial, reached), newConnection(dial, reached)
+		if err := m.calls.prepare(); err != nil {
 			list.close()
 			return nil, errorf(ErrInvalidArgument, "endpoint %s: %v", address, err)
 		}
@@ -106,12 +100,16 @@ func newMemberList(s *settings) (*memberList, error) {
 }
 
 // leave moves on from a member that has failed. Calls that fail together move only once.
-func (l *memberList) leave(m *member) { l.current.CompareAndSwap(m, m.next) }
+func (l *memberList) leave(m *member) {
+	l.outage.endWait(m)
+	l.current.CompareAndSwap(m, m.next)
+}
 
-// pick returns the member for an attempt. It avoids the member, if any, on which the previous attempt failed.
+// pick returns the member for an attempt. It avoids the member, if any, on which the previous attempt failed, unless
+// the client waits for that member after an outage.
 func (l *memberList) pick(failed *member) *member {
 	m := l.current.Load()
-	if m == failed {
+	if l.outage.startWait(m, len(l.all)); m == failed && l.outage.remaining(m, longestOutageWait) == 0 {
 		return m.next
 	}
 	return m
@@ -120,14 +118,12 @@ func (l *memberList) pick(failed *member) *member {
 func (l *memberList) close() {
 	var closing sync.WaitGroup // In parallel, because closing a connection to an unresponsive member can take seconds.
 	for _, m := range l.all {
-		for _, conn := range []*grpc.ClientConn{m.calls, m.waits} {
-			if conn != nil {
-				closing.Add(1)
-				go func() {
-					defer closing.Done()
-					conn.Close()
-				}()
-			}
+		for _, conn := range append(m.calls.shutDown(), m.waits.shutDown()...) {
+			closing.Add(1)
+			go func() {
+				defer closing.Done()
+				conn.Close()
+			}()
 		}
 	}
 	closing.Wait()

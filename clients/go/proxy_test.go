@@ -56,10 +56,11 @@ type proxy struct {
 	requests map[string][]byte // The last one of each method.
 }
 
+var tolerantPings = grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true})
+
 func (f *fixture) proxy(options ...grpc.ServerOption) *proxy {
 	p := &proxy{node: f.admin.Conn(), calls: map[string]int{}, requests: map[string][]byte{}}
-	pings := grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true})
-	p.address = f.serve(grpc.NewServer(append(options, pings, grpc.UnknownServiceHandler(p.forward))...)).String()
+	p.address = f.serve(grpc.NewServer(append(options, tolerantPings, grpc.UnknownServiceHandler(p.forward))...)).String()
 	return p
 }
 

@@ -96,7 +96,7 @@ func (r *resumable) run(stream streamFunc) error {
 		if !err.Code.retryable() && !c.token.replaces(token, err) && !(isClosed(r.established) && transient) {
 			return err
 		}
-		if err.Code.memberFault() {
+		if err.Code.memberFault() && !(err.Code.starting() && c.members.outage.remaining(m, longestOutageWait) > 0) {
 			failed = m
 			c.members.leave(m)
 		}
@@ -118,7 +118,7 @@ func (r *resumable) attempt(m *member, failures int, stream streamFunc) (bool, e
 	defer m.onUnresponsive(giveUp)()
 	// The timeout grows, so that the stream also starts on a cluster that is slow.
 	timeout := min(r.client.calls().perAttempt, 5*time.Second) * time.Duration(1+min(failures/3, 3))
-	timer := time.AfterFunc(timeout, giveUp)
+	timer := time.AfterFunc(max(timeout, r.client.members.outage.remaining(m, longestOutageWait)), giveUp)
 	defer timer.Stop()
 	responded := false
 	err := stream(ctx, m, func() {

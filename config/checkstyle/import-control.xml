@@ -12,6 +12,7 @@
   <disallow pkg="dev.store"/>
 
   <subpackage name="api" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.network"/>
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="org.apache.ratis"/>
@@ -190,6 +191,7 @@
   <subpackage name="bench" strategyOnMismatch="allowed">
     <allow pkg="dev.store.bench"/>
     <allow pkg="dev.store.harness"/>
+    <allow pkg="dev.store.network"/>
     <allow pkg="dev.store.raft"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>

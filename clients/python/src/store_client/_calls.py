@@ -6,13 +6,13 @@ import random
 import threading
 import time
 from collections import OrderedDict
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from typing import Any
 
 from ._connection import PING, Connection, Method, R
 from ._errors import FINAL, RETRYABLE, TRANSPORT, UNKNOWN, StoreError
-from ._members import Members
+from ._members import LONGEST_WAIT_SECONDS, Members
 from ._settings import DAY, Metadata, Settings, check_range
 from .v1.common_pb2 import OperationId
 
@@ -32,6 +32,10 @@ jitter = random.SystemRandom()
 
 def backoff(failures: int, longest: float) -> float:
     return min(longest, 0.025 * (1 << min(failures, 10))) * jitter.uniform(0.5, 1)
+
+
+def _no_patience() -> float:
+    return 0
 
 
 def encode(request: Any) -> bytes:
@@ -78,7 +82,7 @@ class Calls:
         self.written_revision = 0
 
     def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
-        retry = _Retry(self, method, request, timeout, DAY)
+        retry = _Retry(self, method, request, timeout, DAY, _no_patience)
         try:
             while True:
                 try:
@@ -92,9 +96,15 @@ class Calls:
             retry.end()
 
     async def call(
-        self, method: Method[R], request: Any, timeout: float | None = None, attempt_limit: float = DAY
+        self,
+        method: Method[R],
+        request: Any,
+        timeout: float | None = None,
+        attempt_limit: float = DAY,
+        patience: Callable[[], float] = _no_patience,
     ) -> R:
-        retry = _Retry(self, method, request, timeout, attempt_limit)
+        """With `patience`, the call waits for one member after an outage (see Members), even beyond its timeout."""
+        retry = _Retry(self, method, request, timeout, attempt_limit, patience)
         try:
             while True:
                 try:
@@ -117,10 +127,11 @@ class Calls:
         """Provides a member that has just responded, for a stream or a lock wait, and records its failure."""
         connection = self.members.pick()
         try:
-            await connection.call(PING, b"", self.attempt_seconds(self.settings.timeout, 3), ())
+            wait = self.members.wait_seconds(connection, LONGEST_WAIT_SECONDS)
+            await connection.call(PING, b"", max(wait, self.attempt_seconds(self.settings.timeout, 3)), ())
             yield connection
         except StoreError as error:
-            self.members.failed(connection, error)
+            self.members.failed(connection, error, LONGEST_WAIT_SECONDS)
             raise
 
 
@@ -132,13 +143,22 @@ class _Retry:
     # The connection of the step in flight; None if the step failed before it was started.
     _connection: Connection | None = None
     _pinging = False
+    _waiting = False
     _pinged: Connection | None = None
     _failures = 0
     _maybe_applied = False
     # The latest error other than a timeout, which usually explains more.
     _cause: StoreError | None = None
 
-    def __init__(self, calls: Calls, method: Method[Any], request: Any, timeout: float | None, limit: float) -> None:
+    def __init__(
+        self,
+        calls: Calls,
+        method: Method[Any],
+        request: Any,
+        timeout: float | None,
+        limit: float,
+        patience: Callable[[], float],
+    ) -> None:
         if timeout is None:
             timeout = calls.settings.timeout
         else:
@@ -148,6 +168,7 @@ class _Retry:
         self._calls = calls
         self._method = method
         self._request = request
+        self._patience = patience
         self._deadline = time.monotonic() + timeout
         self._attempt_seconds = calls.attempt_seconds(timeout, limit)
 
@@ -160,7 +181,9 @@ class _Retry:
         payload = encode(self._request)
         connection = self._connection = calls.members.pick()
         now = time.monotonic()
-        seconds = min(self._attempt_seconds, self._deadline - now)
+        wait = calls.members.wait_seconds(connection, self._patience())
+        self._waiting = wait > 0
+        seconds = max(wait, min(self._attempt_seconds, self._deadline - now))
         self._pinging = write and connection is not self._pinged and now - connection.responded_at > _FRESH_SECONDS
         if self._pinging:
             self.metadata = ()
@@ -185,10 +208,14 @@ class _Retry:
         self._failures += 1
         self._pinged = None
         if self._connection:
-            self._calls.members.failed(self._connection, error)
+            self._calls.members.failed(self._connection, error, self._patience())
             self._maybe_applied |= self._method.write and not self._pinging and error.code in UNKNOWN
         if error.code != "DEADLINE_EXCEEDED" and not (self._cause and "refused" in error.message):
             self._cause = error
+        if self._waiting and error.code == "DEADLINE_EXCEEDED":
+            # The next member gets an attempt at once, because little of the TTL is left.
+            self._deadline = max(self._deadline, time.monotonic() + self._attempt_seconds)
+            self._failures = 1
         retries = self._failures - len(settings.endpoints)
         delay = 0.0 if retries < 0 and error.code != "OVERLOADED" else backoff(max(0, retries), 0.5)
         if (requested := error.details.get("retry_after_ms", "")).isdecimal():

@@ -4,8 +4,10 @@ import asyncio
 import sys
 import time
 
+from google.protobuf.message import Message
+
 from ._calls import backoff, jitter
-from ._connection import Method
+from ._connection import Method, R
 from ._errors import StoreError
 from ._session import Resource, Session
 from ._settings import DAY, check_range
@@ -75,11 +77,15 @@ class LeaseKeeper(Resource):
     async def renew(self) -> float:
         """Renews once, and returns the remaining seconds."""
         request = pb.LeaseKeepAliveRequest(namespace=self.namespace, lease_ids=[self.id])
-        attempt = renewal_attempt(self.ttl)
-        result = (await self.session.call(_KEEP_ALIVE, request, 3 * attempt, attempt)).results[0]
+        result = (await self.call_renewal(_KEEP_ALIVE, request)).results[0]
         if result.ttl_ms <= 0:
             raise StoreError("LEASE_NOT_FOUND", f"lease {self.id} has expired or was revoked")
         return result.ttl_ms / 1000
+
+    async def call_renewal(self, method: Method[R], request: Message) -> R:
+        """After an outage, waits for one member for up to half of the time that the lease has left."""
+        attempt = renewal_attempt(self.ttl)
+        return await self.session.call(method, request, 3 * attempt, attempt, lambda: (self._expires_at - _now()) / 2)
 
     async def _keep_alive(self) -> None:
         failures = 0

@@ -13,7 +13,7 @@ from ._calls import backoff, encode
 from ._connection import Method
 from ._errors import StoreError
 from ._kv import to_bytes
-from ._lease import LeaseKeeper, renewal_attempt
+from ._lease import LeaseKeeper
 from ._session import Feed, Session
 from ._settings import DAY, check_range
 from ._values import Leader
@@ -93,8 +93,7 @@ class LockHolder(LeaseKeeper):
         request = pb.RenewLockRequest(
             namespace=self.namespace, name=self.name, owner=self._owner, lease_id=self.id, token=self.token
         )
-        attempt = renewal_attempt(self.ttl)
-        return (await self.session.call(_RENEW, request, 3 * attempt, attempt)).ttl_ms / 1000
+        return (await self.call_renewal(_RENEW, request)).ttl_ms / 1000
 
 
 class Observer(Feed[Leader | None]):

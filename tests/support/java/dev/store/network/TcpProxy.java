@@ -15,6 +15,9 @@ public final class TcpProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final AtomicInteger linksOpened = new AtomicInteger();
+    private final AtomicInteger accepted = new AtomicInteger();
+    private final AtomicInteger refused = new AtomicInteger();
+    private volatile boolean refuses;
     private volatile boolean refuseLinks;
     private boolean hangs;
 
@@ -74,6 +77,21 @@ public final class TcpProxy implements AutoCloseable {
         return linksOpened.get();
     }
 
+    /** Closes each new connection at once, or stops doing so. */
+    public void refuse(boolean now) {
+        refuses = now;
+    }
+
+    /** The number of connections that {@link #refuse} has closed. */
+    public int refused() {
+        return refused.get();
+    }
+
+    /** The number of all other connections so far. */
+    public int accepted() {
+        return accepted.get();
+    }
+
     /** Makes the current connections drop everything that the target sends. */
     public void dropReplies() {
         connections.forEach(connection -> connection.dropReplies = true);
@@ -117,6 +135,12 @@ public final class TcpProxy implements AutoCloseable {
     private void accept(int targetPort) {
         try {
             Socket near = server.accept();
+            if (refuses) {
+                near.close();
+                refused.incrementAndGet();
+                return;
+            }
+            accepted.incrementAndGet();
             try {
                 Connection connection = new Connection(near, new Socket(server.getInetAddress(), targetPort));
                 connections.add(connection);

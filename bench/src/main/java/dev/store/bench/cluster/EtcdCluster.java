@@ -1,5 +1,7 @@
 package dev.store.bench.cluster;
 
+import com.google.protobuf.ByteString;
+import dev.store.bench.load.ClientCredentials;
 import dev.store.harness.ExternalCommand;
 import dev.store.harness.HarnessException;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -9,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of real etcd processes. It uses the defaults, except for a quota that a run cannot reach. */
 public final class EtcdCluster extends Cluster {
@@ -20,10 +24,12 @@ public final class EtcdCluster extends Cluster {
     public static final String OPTIONS = "--quota-backend-bytes=8589934592";
 
     private final Path program;
+    private final @Nullable EtcdSecurity security;
 
-    private EtcdCluster(Path program, int size) {
-        super(size, 2);
+    private EtcdCluster(Path program, int size, @Nullable EtcdSecurity security) {
+        super(size, security == null ? 2 : 3);
         this.program = program;
+        this.security = security;
     }
 
     /** Returns the path of the etcd binary, if it is on the {@code PATH}. */
@@ -33,9 +39,42 @@ public final class EtcdCluster extends Cluster {
 
     /** Starts a cluster and waits until each node knows the leader. */
     public static EtcdCluster start(int size) {
-        Path program = find().orElseThrow(
+        return started(new EtcdCluster(program(), size, null));
+    }
+
+    /**
+     * Starts a cluster with TLS and authentication. Its {@link #applicationToken} may read and write one range of keys.
+     *
+     * @param layout the installation of Store that issues the certificates
+     */
+    public static EtcdCluster startSecure(int size, Path layout, ByteString firstKey, ByteString endKey) {
+        return started(new EtcdCluster(program(), size, new EtcdSecurity(layout, firstKey, endKey)));
+    }
+
+    private static Path program() {
+        return find().orElseThrow(
                         () -> new HarnessException("no etcd on the PATH; run bench/build-etcd, or install etcd"));
-        return started(new EtcdCluster(program, size));
+    }
+
+    @Override
+    void form() {
+        if (security != null) {
+            security.writeFiles(directory(), size());
+        }
+        super.form();
+        if (security != null) {
+            security.enableAuthentication(endpoints().get(0));
+        }
+    }
+
+    @Override
+    public ClientCredentials administrator() {
+        return security == null ? ClientCredentials.NONE : security.administrator();
+    }
+
+    /** Returns the token for applications, in a secure cluster. */
+    public String applicationToken() {
+        return Objects.requireNonNull(security).applicationToken();
     }
 
     @Override
@@ -43,7 +82,7 @@ public final class EtcdCluster extends Cluster {
         String members = IntStream.range(0, size())
                 .mapToObj(i -> name(i) + "=" + peerUrl(i))
                 .collect(Collectors.joining(","));
-        String clientUrl = "http://" + endpoints().get(node);
+        String clientUrl = scheme() + endpoints().get(node);
         // Do not inherit settings that the shell has for another etcd.
         List<String> words = new ArrayList<>(List.of("env"));
         System.getenv().keySet().stream()
@@ -60,6 +99,11 @@ public final class EtcdCluster extends Cluster {
                 "--initial-cluster=" + members,
                 "--initial-cluster-token=" + directory().getFileName(),
                 OPTIONS));
+        if (security != null) {
+            words.addAll(EtcdSecurity.flags(directory(), name(node)));
+            // On a TLS port that also serves HTTP, etcd runs gRPC on Go's slower HTTP server, and advises against it.
+            words.add("--listen-client-http-urls=https://127.0.0.1:" + port(node, 2));
+        }
         return new NodeCommand(words, Map.of());
     }
 
@@ -77,6 +121,10 @@ public final class EtcdCluster extends Cluster {
     }
 
     private String peerUrl(int node) {
-        return "http://127.0.0.1:" + port(node, 1);
+        return scheme() + "127.0.0.1:" + port(node, 1);
+    }
+
+    private String scheme() {
+        return security == null ? "http://" : "https://";
     }
 }

@@ -2,6 +2,7 @@ package dev.store.bench.fleet;
 
 import com.google.protobuf.MessageLite;
 import dev.store.api.client.Backoff;
+import dev.store.api.client.Outage;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of one application. For every system, it selects members and retries calls as Store's Java client does: it
  * stays with a member until a call fails there, avoids that member for a growing time, and takes the next one in its own random order.
- * The released client chooses another at random.
+ * After an {@link Outage}, it waits for the first member that it reaches. The released client does not wait, and chooses at random.
  */
 final class Client implements Call.Factory {
     private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
@@ -40,6 +41,8 @@ final class Client implements Call.Factory {
     private final @Nullable String token;
     private final List<Member> members;
     private final List<Member> ranking;
+    private final Effort effort;
+    private final Outage<Member> outage = new Outage<>();
     private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
     private final List<Connection> grpcConnections = new ArrayList<>();
     private final List<Connection> httpConnections = new ArrayList<>();
@@ -73,11 +76,12 @@ final class Client implements Call.Factory {
      * @param first the number of the member to start with, modulo the number of members
      */
     Client(Generator generator, String address, int first, @Nullable String token) {
-        this(generator, address, first, token, false);
+        this(generator, address, first, token, false, new Effort());
     }
 
     /** @param released whether it acts as the Java client of commit 6bd8500a */
-    Client(Generator generator, String address, int first, @Nullable String token, boolean released) {
+    Client(Generator generator, String address, int first, @Nullable String token, boolean released, Effort effort) {
+        this.effort = effort;
         this.released = released;
         this.generator = generator;
         this.address = address;
@@ -91,7 +95,7 @@ final class Client implements Call.Factory {
     }
 
     private Member pick() {
-        if (current.isAvoided()) {
+        if (current.isAvoided() && outageWaitNanos(Outage.LONGEST_WAIT_NANOS) == 0) {
             List<Member> usable = Stream.iterate(next(current), this::next)
                     .limit(members.size())
                     .filter(member -> !member.isAvoided())
@@ -101,6 +105,11 @@ final class Client implements Call.Factory {
                     : usable.get(released ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
         }
         return current;
+    }
+
+    /** How much longer a caller with this patience waits for the current member after an outage; 0 if it does not. */
+    long outageWaitNanos(long patienceNanos) {
+        return outage.remainingNanos(current, patienceNanos, System.nanoTime());
     }
 
     private Member next(Member member) {
@@ -144,6 +153,9 @@ final class Client implements Call.Factory {
         if (closed) {
             return;
         }
+        if (error.code().retryable()) {
+            outage.failed(member, error.code());
+        }
         if (error.code().retryable() && !member.isAvoided()) {
             member.avoidUntilNanos = System.nanoTime() + PENALTY.pauseNanos(member.failures++);
             // Move now. By the next attempt, the penalty may be over, and the client would try a dead member again.
@@ -153,6 +165,11 @@ final class Client implements Call.Factory {
         }
         report(error);
         onFailure.accept(error);
+    }
+
+    private void succeeded(Member member) {
+        member.failures = 0;
+        outage.succeeded();
     }
 
     void report(StoreException error) {
@@ -173,7 +190,7 @@ final class Client implements Call.Factory {
         }
         generator.extraConnections += open.isEmpty() ? 0 : 1;
         open.add(connection);
-        connection.connect(address, member.number, tls, () -> {
+        connection.connect(address, member.number, tls, effort, () -> {
             open.remove(connection);
             generator.extraConnections -= open.isEmpty() ? 0 : 1;
         });
@@ -221,13 +238,16 @@ final class Client implements Call.Factory {
             connection = new GrpcConnection(generator, token);
             connect(connection, grpcConnections, member, generator.grpcTls);
             member.grpc = connection;
+            if (!released && outage.startsWait(member, members, System.nanoTime())) {
+                current = member;
+            }
         }
         Consumer<StoreException> failure = error -> failed(member, error, onFailure);
         return new MemberCall(
                 connection.open(
                         method,
                         response -> {
-                            member.failures = 0;
+                            succeeded(member);
                             if (!closed) {
                                 receiver.accept(response);
                             }
@@ -278,10 +298,18 @@ final class Client implements Call.Factory {
                 },
                 error -> {
                     ended.complete(false);
+                    endOutageWait();
                     onFailure.accept(error);
                 });
         var unused = ended.thenRun(timeout(CALL_TIMEOUT, call::timeOut));
         call.send(request);
+    }
+
+    /** A unary call does not wait for a member that is still starting, and takes the client along to the next one. */
+    private void endOutageWait() {
+        if (current.isAvoided() && current.isServed()) {
+            outage.failed(current, ErrorCode.DEADLINE_EXCEEDED);
+        }
     }
 
     /** Makes one attempt at an HTTP request. The receiver learns whether the resource was found. */
@@ -301,7 +329,7 @@ final class Client implements Call.Factory {
             if (failure != null) {
                 failed(member, GrpcErrors.fromGrpc(failure), onFailure);
             } else if (!closed) {
-                member.failures = 0;
+                succeeded(member);
                 receiver.accept(found);
             }
         });
@@ -338,7 +366,10 @@ final class Client implements Call.Factory {
     }
 
     Runnable timeout(Duration delay, Runnable task) {
-        return generator.timeout(delay, task);
+        return generator.timeout(delay, () -> {
+            effort.timeouts++;
+            task.run();
+        });
     }
 
     void saw(long seen) {

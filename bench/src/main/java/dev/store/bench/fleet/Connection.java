@@ -40,10 +40,15 @@ abstract class Connection {
 
     abstract boolean isIdle();
 
+    /** Whether a real client would have sent calls on it. If not, its member counts as unreachable. */
+    boolean hasCarriedCalls() {
+        return ready;
+    }
+
     /** Fails the calls in flight. */
     abstract void onClosed(StoreException cause);
 
-    final void connect(String source, int member, @Nullable SslContext tls, Runnable onClose) {
+    final void connect(String source, int member, @Nullable SslContext tls, Effort effort, Runnable onClose) {
         release = onClose;
         ChannelFuture connecting = new Bootstrap()
                 .group(generator.loop)
@@ -59,13 +64,14 @@ abstract class Connection {
             if (!done.isSuccess()) {
                 close(String.valueOf(done.cause()));
             } else if (!closed) {
-                establish(opened, tls);
+                establish(opened, tls, effort);
             }
         }));
     }
 
-    private void establish(Channel opened, @Nullable SslContext tls) {
+    private void establish(Channel opened, @Nullable SslContext tls, Effort effort) {
         established = true;
+        effort.connections++;
         opened.closeFuture().addListener(done -> close("the member closed the connection"));
         if (tls == null) {
             start(opened);
@@ -77,6 +83,7 @@ abstract class Connection {
         opened.pipeline().addLast(handshake, untilReady);
         handshake.handshakeFuture().addListener(done -> {
             if (done.isSuccess() && !closed) {
+                effort.handshakes++;
                 opened.pipeline().remove(untilReady);
                 start(opened);
             }
@@ -141,6 +148,6 @@ abstract class Connection {
         if (channel().isOpen()) {
             var unused = channel().close();
         }
-        onClosed(new StoreException(established ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
+        onClosed(new StoreException(hasCarriedCalls() ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
     }
 }

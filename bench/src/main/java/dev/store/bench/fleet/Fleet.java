@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class Fleet {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
+    /** Of all applications together. */
+    final Effort effort = new Effort();
+
     private final Generator generator;
     private final FleetSystem system;
     private final FleetOptions options;
@@ -46,7 +49,8 @@ final class Fleet {
                                         profile.address(),
                                         profile.number(),
                                         token,
-                                        system == FleetSystem.STORE_RELEASED),
+                                        system == FleetSystem.STORE_RELEASED,
+                                        effort),
                                 profile,
                                 options);
                         applications.add(application);

@@ -64,21 +64,31 @@ public final class FleetBenchmark {
     private Map<Row, Double> run(FleetSystem system, int size, String name) throws IOException {
         Consumer<String> log = line -> progress.println("bench: " + name + ": " + line);
         try (Cluster cluster = system == FleetSystem.ETCD
-                ? EtcdCluster.start(options.voters)
+                ? startEtcd()
                 : LocalCluster.start(layout, options.voters, options.learners, options.secure)) {
             if (options.logs != null) {
                 cluster.keepLogsIn(Files.createDirectories(options.logs.resolve(name)));
             }
             log.accept("nodes " + cluster.endpoints() + ", processes " + cluster.pids());
-            String token = options.secure ? applicationToken((LocalCluster) cluster) : null;
+            String token = options.secure ? applicationToken(cluster) : null;
             try (FleetRun run = new FleetRun(cluster, system, options, token, log)) {
                 return run.run(size);
             }
         }
     }
 
-    /** Creates a token whose role covers only the fleet's own names. */
-    static String applicationToken(LocalCluster cluster) {
+    private EtcdCluster startEtcd() {
+        return options.secure
+                ? EtcdCluster.startSecure(options.voters, layout, EtcdKeys.ALL, EtcdKeys.end(EtcdKeys.ALL))
+                : EtcdCluster.start(options.voters);
+    }
+
+    /** Returns a token whose role covers only the fleet's own names. */
+    private static String applicationToken(Cluster cluster) {
+        return cluster instanceof EtcdCluster etcd ? etcd.applicationToken() : storeToken((LocalCluster) cluster);
+    }
+
+    private static String storeToken(LocalCluster cluster) {
         cluster.store("role", "add", "fleet");
         BiConsumer<String, String> allowWrites = (kind, prefix) ->
                 cluster.store("role", "grant", "fleet", "read,write", prefix, "--prefix", "--kind", kind);

@@ -90,7 +90,7 @@ public final class FleetOptions {
     @Option(names = "--timeout", description = "Seconds after which a wait for the fleet is given up.")
     int timeout = 120;
 
-    @Option(names = "--secure", description = "Use TLS and access control, with a narrow role. Not for etcd.")
+    @Option(names = "--secure", description = "Use TLS and access control, with a narrow role.")
     boolean secure;
 
     @Option(
@@ -141,7 +141,6 @@ public final class FleetOptions {
                 layout == null || Files.isExecutable(layout.resolve("bin/store")),
                 "--layout: " + layout + " (expected: a directory with bin/store)");
         if (systems.contains(FleetSystem.ETCD)) {
-            require(!secure, "--secure does not apply to etcd; add --systems store");
             require(
                     EtcdCluster.find().isPresent(),
                     "no etcd on the PATH; run bench/build-etcd, or add --systems store");

@@ -97,22 +97,11 @@ final class FleetRun implements AutoCloseable {
         cluster.checkAlive();
         if (options.phases.contains(Phase.FAILOVER)) {
             long killed = kill(List.of((cluster.leader() + (options.killFollower ? 1 : 0)) % options.voters));
-            recover(killed, Row.FAILOVER_TIME, Row.FAILOVER_BYTES, Row.FAILOVER_CONFIGURATION, Row.FAILOVER_EXPIRED);
+            recover(killed, Row.FAILOVER_TIME, Row.FAILOVER_BYTES, Row.FAILOVER_CONFIGURATION);
+            awaitRenewals(Row.FAILOVER_EXPIRED);
         }
         if (options.phases.contains(Phase.RESTART)) {
-            kill(IntStream.range(0, cluster.endpoints().size()).boxed().toList());
-            cluster.stop();
-            cluster.launch();
-            if (options.nice) {
-                cluster.lowerPriority();
-            }
-            recover(
-                    System.nanoTime(),
-                    Row.RESTART_TIME,
-                    Row.RESTART_BYTES,
-                    Row.RESTART_CONFIGURATION,
-                    Row.RESTART_EXPIRED);
-            cluster.checkAlive();
+            restart();
         }
         put(Row.GENERATOR_LAG, generator.get(() -> generator.longestLagNanos) / 1e9);
         Optional<Map<String, Long>> changes = healthChanges();
@@ -273,7 +262,31 @@ final class FleetRun implements AutoCloseable {
         return killed;
     }
 
-    private void recover(long faultNanos, Row time, Row bytes, Row configuration, Row expired) {
+    private void restart() {
+        kill(IntStream.range(0, cluster.endpoints().size()).boxed().toList());
+        cluster.stop();
+        generator.run(fleet.effort::reset);
+        cluster.launch();
+        if (options.nice) {
+            cluster.lowerPriority();
+        }
+        Stopwatch watch = new Stopwatch();
+        recover(watch.startNanos, Row.RESTART_TIME, Row.RESTART_BYTES, Row.RESTART_CONFIGURATION);
+        cluster.checkAlive();
+        // The processes are new, so all their CPU time belongs to the restart.
+        put(Row.RESTART_CPU, ProcessStats.of(cluster.pids()).cpuMicros() / 1e6);
+        put(Row.GENERATOR_RESTART_CPU, watch.generatorCpuSeconds());
+        awaitRenewals(Row.RESTART_EXPIRED);
+        cluster.checkAlive();
+        double applications = fleet.profiles(application -> true).size();
+        put(Row.RESTART_CONNECTIONS, generator.get(() -> fleet.effort.connections) / applications);
+        if (options.secure) {
+            put(Row.RESTART_HANDSHAKES, generator.get(() -> fleet.effort.handshakes) / applications);
+        }
+        put(Row.RESTART_TIMEOUTS, generator.get(() -> fleet.effort.timeouts));
+    }
+
+    private void recover(long faultNanos, Row time, Row bytes, Row configuration) {
         if (!options.heartbeatsOnly) {
             Deadline deadline = deadline();
             put(time, secondsSince(faultNanos, fleet.await(Application::isUp, deadline)));
@@ -282,6 +295,9 @@ final class FleetRun implements AutoCloseable {
         } else {
             publish(deadline());
         }
+    }
+
+    private void awaitRenewals(Row expired) {
         long back = System.nanoTime();
         Await.sleep(Duration.ofSeconds(options.seconds));
         // While expiry is paused, a count of 0 proves nothing. So every instance must also have been renewed.

@@ -90,6 +90,11 @@ final class GrpcConnection extends Connection {
         return calls.isEmpty();
     }
 
+    @Override
+    boolean hasCarriedCalls() {
+        return greeted;
+    }
+
     boolean acceptsCalls() {
         return !goingAway && !isClosed();
     }

@@ -28,9 +28,14 @@ enum Row {
     RESTART_TIME("all nodes restarted: all subscriptions back, s", Kind.COST),
     RESTART_BYTES("all nodes restarted: sent to applications, MB", Kind.COST),
     RESTART_CONFIGURATION("all nodes restarted: all have the next configuration, s", Kind.COST),
+    RESTART_CPU("all nodes restarted: CPU time of all nodes, s", Kind.GROWING),
+    RESTART_CONNECTIONS("all nodes restarted: connections for each application", Kind.COST),
+    RESTART_HANDSHAKES("all nodes restarted: TLS handshakes for each application", Kind.COST),
+    RESTART_TIMEOUTS("all nodes restarted: calls that timed out", Kind.COUNT),
     RESTART_EXPIRED("all nodes restarted: healthy instances expired", Kind.FAILURES),
     UNRENEWED("after a fault: instances without a successful heartbeat", Kind.FAILURES),
     GENERATOR_START_CPU("generator: CPU time of the start, s", Kind.COST),
+    GENERATOR_RESTART_CPU("generator: CPU time of the restart, s", Kind.COST),
     GENERATOR_STEADY_CPU("generator: steady CPU, % of a core", Kind.COST),
     GENERATOR_LAG("generator: longest lag, s", Kind.COST);
 

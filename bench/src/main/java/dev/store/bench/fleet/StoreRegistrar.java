@@ -1,6 +1,8 @@
 package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.client.Outage;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -32,6 +34,10 @@ final class StoreRegistrar extends Registrar {
     private long pendingSinceNanos;
     private Client.@Nullable MemberCall stream;
     private boolean hadToConnect;
+    /** Whether the last heartbeat went to the member that the client waits for after an outage. */
+    private boolean awaiting;
+
+    private boolean timedOut;
 
     StoreRegistrar(Client client, Profile profile) {
         super(client, profile);
@@ -85,19 +91,39 @@ final class StoreRegistrar extends Registrar {
     void sendHeartbeat() {
         boolean inTrouble = !client.released && failuresInARow() >= CLUSTER_FAILURES;
         boolean fallback = false;
+        long waitNanos = 0;
         if (stream == null) {
             var method = DiscoveryGrpc.getHeartbeatStreamMethod();
+            if (outageWaitNanos() > 0) {
+                tried.clear();
+                hadToConnect = false;
+            }
             stream = inTrouble && hadToConnect ? client.openIfServed(method, this::onResponse, this::onEnd) : null;
             fallback = stream != null;
             if (stream == null) {
                 stream = client.openInTurn(tried, method, this::onResponse, this::onEnd);
+                waitNanos = outageWaitNanos();
             }
-            hadToConnect = stream.hadToConnect();
+            hadToConnect = waitNanos == 0 && stream.hadToConnect();
+        }
+        awaiting = waitNanos > 0;
+        if (awaiting) {
+            tried.retainAll(Set.of(client.member()));
         }
         double jitter = ThreadLocalRandom.current().nextDouble(0.75, 1.25);
-        Duration timeout = inTrouble && !fallback ? interval() : profile.ttl().dividedBy(TIMEOUTS_PER_TTL);
-        setTimeout(Duration.ofMillis((long) (jitter * timeout.toMillis())), stream::timeOut);
+        Duration timeout =
+                inTrouble && !fallback && !awaiting ? interval() : profile.ttl().dividedBy(TIMEOUTS_PER_TTL);
+        setTimeout(Duration.ofNanos(Math.max(waitNanos, (long) (jitter * timeout.toNanos()))), stream::timeOut);
         stream.send(HeartbeatRequest.newBuilder().addRefs(ref).build());
+    }
+
+    private long outageWaitNanos() {
+        return client.outageWaitNanos(Outage.heartbeatPatienceNanos(profile.ttl()));
+    }
+
+    @Override
+    Duration retryDelay(int failuresInARow) {
+        return super.retryDelay(awaiting && timedOut ? 0 : failuresInARow);
     }
 
     private void onResponse(ByteString response) throws IOException {
@@ -107,6 +133,7 @@ final class StoreRegistrar extends Registrar {
 
     private void onEnd(StoreException error) {
         stream = null;
+        timedOut = error.code() == ErrorCode.DEADLINE_EXCEEDED;
         onFailure();
     }
 

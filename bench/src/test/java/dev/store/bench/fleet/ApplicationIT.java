@@ -179,11 +179,14 @@ class ApplicationIT {
                     .doesNotContainValue(Row.TIMED_OUT)
                     .containsEntry(Row.ADMITTED, 20.0)
                     .containsEntry(Row.OVERLOAD_ADMITTED, 25.0)
+                    .containsEntry(Row.RESTART_CONNECTIONS, 1.0)
                     .containsKeys(
                             Row.STEADY_CPU,
                             Row.CONFIGURATION_TIME,
                             Row.DEPLOYMENT_TIME,
                             Row.RESTART_TIME,
+                            Row.RESTART_CPU,
+                            Row.RESTART_TIMEOUTS,
                             Row.RESTART_EXPIRED);
         }
     }

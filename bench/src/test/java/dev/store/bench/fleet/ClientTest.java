@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.harness.Await;
+import dev.store.network.TcpProxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +51,34 @@ class ClientTest {
             }
 
             assertThat(failure.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).code())
-                    .isEqualTo(ErrorCode.CONNECTION_LOST);
+                    .isEqualTo(ErrorCode.UNREACHABLE);
+        }
+    }
+
+    @Test
+    void afterAnOutageAnApplicationWaitsForOneMemberAndThenMovesOn() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                TcpProxy first = TcpProxy.to(silent.getLocalPort());
+                TcpProxy second = TcpProxy.to(silent.getLocalPort());
+                Generator generator = new Generator(List.of(first.endpoint(), second.endpoint()), null)) {
+            List<TcpProxy> members = List.of(first, second);
+            members.forEach(member -> member.refuse(true));
+            Profile profile = Profile.of(0, 100, Duration.ofSeconds(15));
+            Client client = new Client(generator, "127.0.0.1", 0, null);
+            generator.run(() -> {
+                new StoreRegistrar(client, profile)
+                        .onRegistered(System.nanoTime() - profile.ttl().toNanos());
+                new StoreSubscriber(client, profile, false, false).start();
+            });
+            Await.until(Await.TIMEOUT, "the outage", () -> first.refused() > 2 && second.refused() > 2);
+
+            long back = System.nanoTime();
+            members.forEach(member -> member.refuse(false));
+            Await.until(Await.TIMEOUT, "a second connection", () -> first.accepted() + second.accepted() > 1);
+
+            // The wait lasts 9 s, and may have begun just before. No other timeout exceeds 6.25 s.
+            assertThat(Duration.ofNanos(System.nanoTime() - back)).isGreaterThan(Duration.ofMillis(7_500));
+            generator.run(client::close);
         }
     }
 

@@ -205,6 +205,11 @@ public final class Calls {
         return streamAt(endpoint, method, listener);
     }
 
+    /** How much longer a caller with this patience waits for the preferred member after an {@link Outage}; 0 if it does not. */
+    public long outageWaitNanos(long patienceNanos) {
+        return scope.context.endpoints().outageWaitNanos(patienceNanos);
+    }
+
     /** Whether the client has an established connection to the member at this address. */
     public boolean isConnected(String address) {
         return scope.context.endpoints().all().stream()

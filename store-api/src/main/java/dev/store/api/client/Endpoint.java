@@ -16,6 +16,7 @@ final class Endpoint {
 
     private final String address;
     private final ChannelFactory channelFactory;
+    private final Outage<Endpoint> outage;
     private final long rank = ThreadLocalRandom.current().nextLong();
     private final Set<Runnable> leaveActions = ConcurrentHashMap.newKeySet();
     private volatile @Nullable ManagedChannel channel;
@@ -25,9 +26,15 @@ final class Endpoint {
     private volatile boolean failedSinceChosen;
     private volatile boolean closed;
 
+    /** Creates an endpoint that is not among the members that the client chooses from. */
     Endpoint(String address, ChannelFactory channelFactory) {
+        this(address, channelFactory, new Outage<>());
+    }
+
+    Endpoint(String address, ChannelFactory channelFactory, Outage<Endpoint> outage) {
         this.address = address;
         this.channelFactory = channelFactory;
+        this.outage = outage;
     }
 
     String address() {
@@ -121,6 +128,7 @@ final class Endpoint {
 
     void succeeded() {
         channelFactory.coldStart().end();
+        outage.succeeded();
         if (failures != 0) {
             failures = 0;
         }
@@ -130,19 +138,40 @@ final class Endpoint {
     synchronized void failed(ErrorCode code, ManagedChannel used) {
         switch (code) {
             case UNREACHABLE -> {
-                // A failed channel waits up to two minutes before it reconnects; a new one connects immediately.
-                if (channel == used && !closed && !isStillConnecting(used)) {
-                    channel = null;
-                    used.shutdown();
+                // The other calls on a discarded channel say nothing about the connection that replaces it.
+                if (channel == used) {
+                    discard(used);
+                    outage.failed(this, code);
+                    penalize();
                 }
-                penalize();
             }
             // An overloaded member is avoided too, because others may have capacity.
-            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED ->
+            case CONNECTION_LOST, NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> {
+                outage.failed(this, code);
                 penalize();
+            }
             default -> {
                 // The error is about the request, not about the member.
             }
+        }
+    }
+
+    /** Records an attempt that timed out before the channel {@code used} had a connection. */
+    synchronized void timedOutConnecting(ManagedChannel used) {
+        if (channel == used && !isStillConnecting(used)) {
+            discard(used);
+        }
+        failed(ErrorCode.DEADLINE_EXCEEDED, used);
+    }
+
+    /**
+     * A failed channel reconnects in the background, even if the client no longer needs the member, and fails calls for up to two
+     * minutes between its attempts. A new channel connects when a call needs it.
+     */
+    private void discard(ManagedChannel used) {
+        if (!closed) {
+            channel = null;
+            used.shutdown();
         }
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each client ranks the members at random, and starts with the first. It stays with a member until that fails, and then takes the
  * next one, so the clients of a failed member spread over the others. A failed member is avoided for an exponentially growing time.
- * The {@link Rebalancer} brings the client back.
+ * The {@link Rebalancer} brings the client back. After an {@link Outage}, the client stays with the first member that it reaches.
  */
 final class Endpoints {
     /** How many endpoints outside the list keep their channels. A cluster has far fewer members. */
@@ -19,6 +19,7 @@ final class Endpoints {
 
     private final ChannelFactory channelFactory;
     private final boolean shuffled;
+    private final Outage<Endpoint> outage = new Outage<>();
     private final List<Endpoint> others = new ArrayList<>(0);
     private volatile List<Endpoint> all;
     private volatile Endpoint preferred;
@@ -35,7 +36,7 @@ final class Endpoints {
         this.shuffled = shuffled;
         List<Endpoint> list = new ArrayList<>(addresses.size());
         for (String address : addresses) {
-            list.add(new Endpoint(address, channelFactory));
+            list.add(new Endpoint(address, channelFactory, outage));
         }
         this.all = list;
         this.preferred = list.size() == 1 ? list.get(0) : ranked().get(0);
@@ -98,10 +99,39 @@ final class Endpoints {
     Endpoint pickOther(Collection<Endpoint> tried) {
         long now = System.nanoTime();
         Endpoint present = preferred;
-        if (!present.failedSinceChosen() && !present.avoided(now) && !tried.contains(present)) {
+        if (isUsable(present, tried, now)) {
             return present;
         }
         rebalanceLater();
+        return failOver(tried, now);
+    }
+
+    private static boolean isUsable(Endpoint member, Collection<Endpoint> tried, long now) {
+        return !member.failedSinceChosen() && !member.avoided(now) && !tried.contains(member);
+    }
+
+    /** How much longer a caller with this patience waits for the preferred member after an {@link Outage}; 0 if it does not. */
+    long outageWaitNanos(long patienceNanos) {
+        return outage.remainingNanos(preferred, patienceNanos, System.nanoTime());
+    }
+
+    private synchronized Endpoint failOver(Collection<Endpoint> tried, long now) {
+        Endpoint present = preferred;
+        // A caller may have tried the member during the outage. Only a failure since then counts.
+        boolean awaited = outageWaitNanos(Outage.LONGEST_WAIT_NANOS) > 0
+                && !(tried.contains(present) && present.failedSinceChosen());
+        if (awaited || isUsable(present, tried, now)) {
+            return present;
+        }
+        Endpoint next = after(present, tried, now);
+        if (outage.startsWait(next, all, now) || (!next.avoided(now) && !tried.contains(next))) {
+            prefer(next);
+        }
+        return next;
+    }
+
+    /** The next untried member that is not avoided, or else the one whose penalty ends first. */
+    private Endpoint after(Endpoint present, Collection<Endpoint> tried, long now) {
         List<Endpoint> list = ranked();
         int start = list.indexOf(present) + 1;
         @Nullable Endpoint soonest = null;
@@ -111,7 +141,6 @@ final class Endpoints {
                 continue;
             }
             if (!candidate.avoided(now)) {
-                prefer(candidate);
                 return candidate;
             }
             if (soonest == null || candidate.avoidUntilNanos() - soonest.avoidUntilNanos() < 0) {
@@ -172,7 +201,7 @@ final class Endpoints {
                         kept = endpoint;
                     }
                 }
-                Endpoint endpoint = kept != null ? kept : new Endpoint(address, channelFactory);
+                Endpoint endpoint = kept != null ? kept : new Endpoint(address, channelFactory, outage);
                 gone.remove(endpoint);
                 list.add(endpoint);
             }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Renews the leases of a client. Leases that are due, or nearly due, are batched into one message per namespace on one
  * stream. If the member does not respond quickly, the renewal is hedged: it is also sent to other members, one after
  * another, and the first response counts. So no lease expires because a member hangs, or waits for one that does.
+ * After an {@link Outage}, the renewer waits for one member for up to half of the time that its leases have left.
  *
  * <p>All code runs in one synchronization context, without locks or blocking.
  */
@@ -116,7 +117,7 @@ final class LeaseRenewer {
         }
         KeepAliveStream open = stream;
         Batch oldest = open == null ? null : oldestOn(open);
-        if (open != null && oldest != null && now - oldest.sentNanos() > hedgeDelayNanos()) {
+        if (open != null && oldest != null && now - hedgeAtNanos(oldest, now) > 0) {
             hedge(open);
             return;
         }
@@ -149,6 +150,9 @@ final class LeaseRenewer {
             hung.close();
             ended(hung, cause);
             return;
+        }
+        if (clientContext.endpoints().outageWaitNanos(Long.MAX_VALUE) > 0) {
+            failures = 0; // The backoff has grown during the outage, and little of the TTL is left.
         }
         slow.add(hung);
         if (slow.size() >= MEMBERS_IN_TURN) {
@@ -183,7 +187,7 @@ final class LeaseRenewer {
             }
         }
         if (stream == null) {
-            KeepAliveStream opened = new KeepAliveStream(this, next());
+            KeepAliveStream opened = new KeepAliveStream(this, next(now));
             stream = opened;
             opened.open();
         }
@@ -193,13 +197,16 @@ final class LeaseRenewer {
     }
 
     /** Picks a member with no keepalive in flight or, if there is none, any member but the last one that failed. */
-    private Endpoint next() {
+    private Endpoint next(long now) {
+        Endpoints endpoints = clientContext.endpoints();
+        if (outageWaitNanos(now) > 0) {
+            return endpoints.pick(null);
+        }
         Set<Endpoint> tried = new LinkedHashSet<>();
         slow.forEach(late -> tried.add(late.endpoint()));
         if (failed != null) {
             tried.add(failed);
         }
-        Endpoints endpoints = clientContext.endpoints();
         return tried.size() < endpoints.size() ? endpoints.pickOther(tried) : endpoints.pick(failed);
     }
 
@@ -243,10 +250,25 @@ final class LeaseRenewer {
         KeepAliveStream open = stream;
         Batch oldest = open == null ? null : oldestOn(open);
         if (oldest != null) {
-            next = earlier(next, oldest.sentNanos() + hedgeDelayNanos());
+            next = earlier(next, hedgeAtNanos(oldest, now));
         }
         // Slightly later, because the timer uses a different clock.
         return next + 1_000_000L;
+    }
+
+    private long hedgeAtNanos(Batch oldest, long now) {
+        long hedgeAt = oldest.sentNanos() + hedgeDelayNanos();
+        long wait = outageWaitNanos(now);
+        return wait > 0 && now + wait - hedgeAt > 0 ? now + wait : hedgeAt;
+    }
+
+    /** The client loses a lease at its own deadline, even if a new leader has restarted the TTL. */
+    private long outageWaitNanos(long now) {
+        long left = Long.MAX_VALUE;
+        for (RenewedLease lease : kept) {
+            left = Math.min(left, lease.expiresNanos() - now);
+        }
+        return clientContext.endpoints().outageWaitNanos(left / 2);
     }
 
     private static long earlier(long a, long b) {

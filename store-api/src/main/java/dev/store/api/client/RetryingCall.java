@@ -427,7 +427,11 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
                             status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
             if (!isCancelled()) {
                 // Only here: a cancellation by the caller says nothing about the member's health.
-                endpoint.failed(error.code(), channel);
+                if (error.code() == ErrorCode.UNREACHABLE && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                    endpoint.timedOutConnecting(channel);
+                } else {
+                    endpoint.failed(error.code(), channel);
+                }
             }
             failed(error, endpoint);
         }

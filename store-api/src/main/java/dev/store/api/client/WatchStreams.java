@@ -107,7 +107,9 @@ final class WatchStreams {
     }
 
     private WatchStream open(boolean dedicated) {
-        WatchStream stream = new WatchStream(this, clientContext.endpoints().pick(failedEndpoint), dedicated);
+        Endpoints endpoints = clientContext.endpoints();
+        boolean waits = endpoints.outageWaitNanos(Outage.LONGEST_WAIT_NANOS) > 0;
+        WatchStream stream = new WatchStream(this, endpoints.pick(waits ? null : failedEndpoint), dedicated);
         stream.open();
         return stream;
     }

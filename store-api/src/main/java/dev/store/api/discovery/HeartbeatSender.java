@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
+import dev.store.api.client.Outage;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HeartbeatOutcome;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the heartbeats of all instances of a client in one namespace. Heartbeats that are due, or nearly due, are
  * batched into one message on one stream. If the stream fails or is unresponsive, the sender switches to another
- * member.
+ * member. After an {@link Outage}, it first waits for the member that it has reached.
  */
 final class HeartbeatSender {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
@@ -56,7 +57,9 @@ final class HeartbeatSender {
         /** The member has its turn, and the client must connect first. */
         CONNECTING,
         /** On any established connection, and with the short timeout, because that member may hang. */
-        FALLBACK
+        FALLBACK,
+        /** At the member that the client waits for after an outage. The timeout lasts at least until the end of that wait. */
+        AWAITING
     }
 
     private record Sent(List<RegisteredInstance> instances, long atNanos) {}
@@ -140,9 +143,13 @@ final class HeartbeatSender {
             } else {
                 long now = System.nanoTime();
                 Sent oldest = inFlight.peek();
-                if (oldest != null && now - oldest.atNanos > timeoutNanos()) {
+                if (oldest != null && remainingNanos(oldest, now) < 0) {
                     left = detachStream();
                     retryFrom(now);
+                    if (attempt == Attempt.AWAITING) {
+                        // The backoff has grown during the outage, and little of the TTL is left.
+                        pausedUntilNanos = now + BACKOFF.pauseNanos(0);
+                    }
                 }
                 if (now - pausedUntilNanos >= 0) {
                     sendDue(now);
@@ -220,7 +227,9 @@ final class HeartbeatSender {
             }
         };
         var method = DiscoveryGrpc.getHeartbeatStreamMethod();
-        if (failures >= CLUSTER_FAILURES && attempt == Attempt.CONNECTING) {
+        if (outageWaitNanos() > 0) {
+            tried.clear();
+        } else if (failures >= CLUSTER_FAILURES && attempt == Attempt.CONNECTING) {
             Calls.Stream<HeartbeatRequest> fallback = calls.streamIfConnected(method, listener);
             if (fallback != null) {
                 attempt = Attempt.FALLBACK;
@@ -228,8 +237,27 @@ final class HeartbeatSender {
             }
         }
         Calls.Stream<HeartbeatRequest> open = calls.stream(method, listener, tried);
-        attempt = calls.isConnected(tried.get(tried.size() - 1)) ? Attempt.CONNECTED : Attempt.CONNECTING;
+        if (outageWaitNanos() > 0) {
+            attempt = Attempt.AWAITING;
+            // All other members have their turn after this one.
+            tried.subList(0, tried.size() - 1).clear();
+        } else {
+            attempt = calls.isConnected(tried.get(tried.size() - 1)) ? Attempt.CONNECTED : Attempt.CONNECTING;
+        }
         return open;
+    }
+
+    @GuardedBy("lock")
+    private long outageWaitNanos() {
+        return calls.outageWaitNanos(Outage.heartbeatPatienceNanos(Duration.ofMillis(shortestTtlMs())));
+    }
+
+    @GuardedBy("lock")
+    private long shortestTtlMs() {
+        return dueNanos.keySet().stream()
+                .mapToLong(RegisteredInstance::ttlMs)
+                .min()
+                .orElse(0);
     }
 
     private void onResponse(Object token, HeartbeatResponse response) {
@@ -282,9 +310,17 @@ final class HeartbeatSender {
         wait = Math.max(wait, pausedUntilNanos - now);
         Sent oldest = inFlight.peek();
         if (oldest != null) {
-            wait = Math.min(wait, oldest.atNanos + timeoutNanos() - now);
+            wait = Math.min(wait, remainingNanos(oldest, now));
         }
         return Math.max(wait, SHORTEST_WAIT_MS * 1_000_000);
+    }
+
+    /** The time until the sender gives up on the response to a message; negative if that time has passed. */
+    @GuardedBy("lock")
+    private long remainingNanos(Sent sent, long now) {
+        long remaining = sent.atNanos + timeoutNanos() - now;
+        long wait = attempt == Attempt.AWAITING ? outageWaitNanos() : 0;
+        return wait > 0 ? Math.max(remaining, wait) : remaining;
     }
 
     /**
@@ -293,11 +329,8 @@ final class HeartbeatSender {
      */
     @GuardedBy("lock")
     private long timeoutNanos() {
-        int perTtl = failures < CLUSTER_FAILURES || attempt == Attempt.FALLBACK ? TIMEOUTS_PER_TTL : 3;
-        long timeout = LONGEST_WAIT_MS;
-        for (RegisteredInstance instance : dueNanos.keySet()) {
-            timeout = Math.min(timeout, instance.ttlMs() / perTtl);
-        }
+        boolean brief = failures < CLUSTER_FAILURES || attempt == Attempt.FALLBACK || attempt == Attempt.AWAITING;
+        long timeout = Math.min(LONGEST_WAIT_MS, shortestTtlMs() / (brief ? TIMEOUTS_PER_TTL : 3));
         return (long) (Math.max(timeout, MIN_TIMEOUT_MS) * jitter * 1_000_000);
     }
 }
