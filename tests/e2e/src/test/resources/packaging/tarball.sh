@@ -18,6 +18,7 @@ for tool in bash find flock head mkdir mv readlink rm store; do ln -s "$(command
 install -d -o 4242 -g 4242 /home/user
 user=(setpriv --reuid 4242 --regid 4242 --clear-groups env -C /home/user PATH=/opt/tools:/opt/jre/bin HOME=/home/user)
 
+"${user[@]}" store server prepare
 start_node "${user[@]}" store server --config "$(echo '/opt/my apps'/store-*/conf/store.yaml)" --node.data /home/user/data
 put_get_and_watch "${user[@]}" store
 

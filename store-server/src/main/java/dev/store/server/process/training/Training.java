@@ -33,8 +33,8 @@ public final class Training {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         CompletableFuture<Void> trained = new CompletableFuture<>();
-        // The user who starts a server waits for this run, and no archive is better than a very long wait. On a busy
-        // machine training needs more than a minute, but so does every start without an archive.
+        // `store server prepare` waits for this run, and no archive is better than a very long wait. On a busy machine,
+        // training needs more than a minute.
         CompletableFuture.delayedExecutor(LONGEST_SECONDS, TimeUnit.SECONDS).execute(() -> {
             if (!trained.isDone()) {
                 Runtime.getRuntime().halt(1);

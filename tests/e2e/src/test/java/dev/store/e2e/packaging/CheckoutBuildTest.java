@@ -83,11 +83,11 @@ class CheckoutBuildTest {
     }
 
     @Test
-    void theFirstClusterStartsWithoutTraining() throws Exception {
-        assertThat(shell("bin/store cluster start; cat calls"))
+    void noClusterStartWaitsForTraining() throws Exception {
+        assertThat(shell("bin/store cluster start; bin/store cluster start; bin/store cluster restart 1; cat calls"))
                 .contains("runs old")
                 .doesNotContain("training");
-        assertThat(shell("bin/store cluster start; cat calls")).contains("training");
+        assertThat(shell("bin/store server prepare; cat calls")).contains("training");
     }
 
     @Test

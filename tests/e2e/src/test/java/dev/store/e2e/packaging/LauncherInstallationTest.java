@@ -121,18 +121,21 @@ class LauncherInstallationTest {
         environment.put("STORE_CACHE_DIR", root.resolve("cache").toString());
         Path other = install("store two", "2.0");
 
-        assertThat(run(home, "server").output()).contains("preparing", "archive of 1.0", "File=" + root + "/cache/");
-        assertThat(run(other, "server").output()).contains("preparing", "archive of 2.0");
-        assertThat(run(home, "server").output()).contains("archive of 1.0").doesNotContain("preparing");
+        assertThat(run(home, "server", "prepare").output()).contains("preparing");
+        assertThat(run(other, "server", "prepare").output()).contains("preparing");
+        assertThat(run(home, "server", "prepare").output()).isEmpty();
+
+        assertThat(run(home, "server").output()).contains("archive of 1.0", "File=" + root + "/cache/");
+        assertThat(run(other, "server").output()).contains("archive of 2.0");
     }
 
     @Test
     void theArchivesOfARemovedInstallationAreDeleted() throws Exception {
         Path cache = root.resolve("cache");
         environment.put("STORE_CACHE_DIR", cache.toString());
-        run(home, "server");
+        run(home, "server", "prepare");
 
-        run(Files.move(home, root.resolve("moved")), "server");
+        run(Files.move(home, root.resolve("moved")), "server", "prepare");
 
         assertThat(cache.toFile().list()).singleElement().asString().endsWith("moved");
     }
