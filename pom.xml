@@ -289,7 +289,7 @@
         <artifactId>armeria</artifactId>
         <version>${armeria.version}</version>
         <exclusions>
-          <!-- Excludes the native TLS and transport libraries for five platforms, which the server does not use. -->
+          <!-- Excludes the native libraries for five platforms. The server uses only BoringSSL, and names its platforms itself. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>

@@ -16,7 +16,7 @@ import java.util.zip.ZipFile;
  */
 final class ExtractNotices {
     private static final Pattern NOTICE =
-            Pattern.compile("(?i)(META-INF/)?[\\w.-]*(LICENSE|NOTICE)[\\w.-]*(?<!\\.class)");
+            Pattern.compile("(?i)(META-INF/(license/)?)?[\\w.-]*(LICENSE|NOTICE)[\\w.-]*(?<!\\.class)");
     private static final Pattern CONSOLE_LICENSE = Pattern.compile(".*/console/web/lib/([\\w-]+)/LICENSE");
 
     public static void main(String[] args) throws IOException {

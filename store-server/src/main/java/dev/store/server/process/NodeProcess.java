@@ -19,6 +19,7 @@ import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.RedactedSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
+import dev.store.server.settings.TlsProvider;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -85,6 +86,13 @@ public final class NodeProcess implements FatalHandler {
             settings.zookeeper().listen().ifPresent(listen -> PortCheck.check("zookeeper.listen", listen));
         }
         DataDirectoryCheck.check(settings.node().data());
+        if (settings.tls().provider() == TlsProvider.BORINGSSL) {
+            // Netty unpacks the library for a moment. In a container, the temporary directory may be read-only.
+            System.getProperties()
+                    .putIfAbsent(
+                            "io.netty.native.workdir",
+                            settings.node().data().resolve("native").toString());
+        }
         NodeProcess process = new NodeProcess(effective);
         process.open();
         Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param clientCertificates whether clients present certificates
  * @param proxyCertificates directory with the certificates that are distributed to proxies
  * @param memberName the DNS name in a member certificate, with {@code {name}} for the member's name
+ * @param provider the TLS implementation that serves clients
  */
 public record TlsSettings(
         TlsMode mode,
@@ -28,7 +29,8 @@ public record TlsSettings(
         Optional<Path> revocations,
         ClientCertificates clientCertificates,
         Optional<Path> proxyCertificates,
-        String memberName) {
+        String memberName,
+        TlsProvider provider) {
 
     static final SettingsSection SECTION = new SettingsSection("tls");
     private static final Setting<String> MODE = SECTION.setting(
@@ -82,6 +84,34 @@ public record TlsSettings(
             "{name}.member.store",
             "DNS name that marks a certificate as a member certificate. {name} stands for the member's"
                     + " node.name. Quote the value in YAML.");
+    private static final Setting<String> PROVIDER = SECTION.setting(
+            "provider",
+            SettingType.oneOf("jdk", "boringssl"),
+            "jdk",
+            "TLS implementation that serves clients. boringssl needs much less CPU time for a new connection, but"
+                    + " accepts only client certificates with an RSA, P-256 or P-384 key.");
+
+    /** The released constructor, which uses the JDK's TLS. */
+    public TlsSettings(
+            TlsMode mode,
+            Optional<Path> certificate,
+            Optional<Path> key,
+            Optional<Path> authorities,
+            Optional<Path> revocations,
+            ClientCertificates clientCertificates,
+            Optional<Path> proxyCertificates,
+            String memberName) {
+        this(
+                mode,
+                certificate,
+                key,
+                authorities,
+                revocations,
+                clientCertificates,
+                proxyCertificates,
+                memberName,
+                TlsProvider.JDK);
+    }
 
     TlsSettings(SettingValues values) {
         this(
@@ -92,7 +122,8 @@ public record TlsSettings(
                 values.get(REVOCATIONS),
                 ClientCertificates.valueOf(values.get(CLIENT_CERTIFICATES).toUpperCase(Locale.ROOT)),
                 values.get(PROXY_CERTIFICATES),
-                values.get(MEMBER_NAME));
+                values.get(MEMBER_NAME),
+                TlsProvider.valueOf(values.get(PROVIDER).toUpperCase(Locale.ROOT)));
         // Private keys are sent over the client port, so that port must not accept plain text.
         values.check(
                 proxyCertificates.isEmpty() || mode == TlsMode.REQUIRE,

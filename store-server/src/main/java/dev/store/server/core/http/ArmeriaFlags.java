@@ -1,6 +1,7 @@
 package dev.store.server.core.http;
 
 import com.linecorp.armeria.common.FlagsProvider;
+import com.linecorp.armeria.common.util.TlsEngineType;
 
 /** Armeria's global defaults for a node. Armeria finds this class as a service, so no system property has to be set. */
 public final class ArmeriaFlags implements FlagsProvider {
@@ -14,6 +15,12 @@ public final class ArmeriaFlags implements FlagsProvider {
     @Override
     public Long defaultHttp1ConnectionCloseDelayMillis() {
         return 0L;
+    }
+
+    /** Armeria never sees TLS, but would load BoringSSL to find out whether it is available. */
+    @Override
+    public TlsEngineType tlsEngineType() {
+        return TlsEngineType.JDK;
     }
 
     /** Armeria reports the versions of the Netty modules as inconsistent although they match. */

@@ -7,6 +7,7 @@ import dev.store.raft.MemberTls;
 import dev.store.server.core.admission.Lane;
 import dev.store.server.settings.ClientCertificates;
 import dev.store.server.settings.TlsMode;
+import dev.store.server.settings.TlsProvider;
 import dev.store.server.settings.TlsSettings;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.netty.channel.Channel;
@@ -87,7 +88,12 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private volatile @Nullable String persistentProblem;
 
     /** Recreated on each reload, so that no session is resumed whose certificate may have been revoked since. */
-    private record Contexts(SslContext grpc, SslContext http, Map<Lane, SslContext> dialing) {}
+    private record Contexts(PortContexts grpc, PortContexts http, Map<Lane, SslContext> dialing) {
+        void release() {
+            grpc.release();
+            http.release();
+        }
+    }
 
     private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
         this.names = new MemberNames(settings.memberName());
@@ -127,20 +133,40 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         try {
             Map<Lane, SslContext> dialing = new EnumMap<>(Lane.class);
             for (Lane lane : List.of(Lane.FORWARDING, Lane.CONTROL)) {
-                dialing.put(
-                        lane, common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2, lane.protocol()));
+                dialing.put(lane, client(HTTP_2, lane.protocol()));
             }
-            dialing.put(Lane.CLIENT, common(SslContextBuilder.forClient().keyManager(key), members, HTTP_2));
+            dialing.put(Lane.CLIENT, client(HTTP_2));
+            boolean boringSsl = usesBoringSsl();
             return new Contexts(
                     // Members connect to this port too, so it asks for a certificate whatever the setting for clients
                     // is. ALPN prefers HTTP/1.1, because gRPC clients offer only HTTP/2: a client that offers both is
                     // not a gRPC client, and gRPC would reject its requests.
-                    common(SslContextBuilder.forServer(key).clientAuth(auth), clientTrust, HTTP_1_1, HTTP_2),
-                    common(SslContextBuilder.forServer(key).clientAuth(overHttp), clientTrust, HTTP_2, HTTP_1_1),
-                    dialing);
+                    server(boringSsl, auth, HTTP_1_1, HTTP_2), server(boringSsl, overHttp, HTTP_2, HTTP_1_1), dialing);
         } catch (SSLException e) {
             throw new IllegalStateException("this JDK does not support TLS", e);
         }
+    }
+
+    private boolean usesBoringSsl() {
+        if (settings.provider() != TlsProvider.BORINGSSL) {
+            return false;
+        }
+        String obstacle = BoringSsl.obstacle(credentials.chain().get(0).getPublicKey());
+        if (obstacle != null) {
+            LOG.warn("using the JDK's TLS instead of BoringSSL, because {}", obstacle);
+        }
+        return obstacle == null;
+    }
+
+    private SslContext client(String... protocols) throws SSLException {
+        return common(SslContextBuilder.forClient().keyManager(key), SslProvider.JDK, members, protocols);
+    }
+
+    private PortContexts server(boolean boringSsl, ClientAuth auth, String... protocols) throws SSLException {
+        SslContextBuilder builder = SslContextBuilder.forServer(key).clientAuth(auth);
+        return new PortContexts(
+                common(builder, SslProvider.JDK, clientTrust, protocols),
+                boringSsl ? common(builder, SslProvider.OPENSSL_REFCNT, clientTrust, protocols) : null);
     }
 
     /**
@@ -164,10 +190,11 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 : new NodeTls(settings, node, providerAuthorities, Clock.systemUTC());
     }
 
-    private static SslContext common(SslContextBuilder builder, ReloadingTrustManager trust, String... protocols)
+    private static SslContext common(
+            SslContextBuilder builder, SslProvider provider, ReloadingTrustManager trust, String... protocols)
             throws SSLException {
         return builder.trustManager(trust)
-                .sslProvider(SslProvider.JDK)
+                .sslProvider(provider)
                 .protocols("TLSv1.3", "TLSv1.2")
                 .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -281,7 +308,9 @@ public final class NodeTls implements MemberTls, AutoCloseable {
                 files = now;
                 credentials = next;
                 take(next);
+                Contexts previous = contexts;
                 contexts = contexts();
+                previous.release();
                 generation.incrementAndGet();
                 connections.check();
                 LOG.info("certificates reloaded: expires={}", expiresAt());
@@ -351,5 +380,6 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         poller.shutdownNow();
         handshakes.shutdown();
         memberHandshakes.shutdown();
+        contexts.release();
     }
 }

@@ -234,10 +234,14 @@ final class TlsConnections {
                 text = cause.getMessage();
             }
         }
-        // OpenSSL clients send their TLS 1.3 alert unencrypted, and the JDK then fails to decrypt its two bytes.
-        if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")) {
+        // OpenSSL clients send their TLS 1.3 alert unencrypted, and its two bytes then cannot be decrypted.
+        if (text.startsWith("Insufficient buffer remaining for AEAD cipher fragment (2)")
+                || text.endsWith(":BAD_PACKET_LENGTH")) {
             return "the client aborted the handshake; it may not trust this node's certificate";
         }
-        return text.replaceAll("\\p{C}", "?");
+        if (text.endsWith(":PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
+            return "no client certificate (expected: one with an RSA, P-256 or P-384 key, because tls.provider is boringssl)";
+        }
+        return text.replaceFirst("^error:.*:OPENSSL_internal:", "").replaceAll("\\p{C}", "?");
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * HTTP handlers, which therefore need not know about TLS, and it costs plain-text calls nothing.
  */
 final class TlsDetector extends OptionalSslHandler {
+    private final PortContexts contexts;
     private final MemberTls connections;
     private final Executor handshakes;
 
@@ -23,16 +24,17 @@ final class TlsDetector extends OptionalSslHandler {
      *
      * @param handshakes runs the CPU-intensive steps of the handshake
      */
-    TlsDetector(SslContext context, MemberTls connections, Executor handshakes) {
-        super(context);
+    TlsDetector(PortContexts contexts, MemberTls connections, Executor handshakes) {
+        super(contexts.jdk());
+        this.contexts = contexts;
         this.connections = connections;
         this.handshakes = handshakes;
     }
 
     @Override
-    protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext tls) {
+    protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext jdk) {
         Channel channel = context.channel();
-        SslHandler handler = tls.newHandler(context.alloc(), handshakes);
+        SslHandler handler = contexts.newHandler(channel, handshakes);
         MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();

@@ -37,9 +37,10 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HTTP port with TLS and client certificates. */
 @Timeout(60)
@@ -65,16 +66,19 @@ class EncryptedHttpPortTest {
         }
     }
 
-    @Test
-    void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"jdk", "boringssl"})
+    void onePortServesTlsAndPlainTextAndAdaptersForwardTheCertificate(String provider) throws Exception {
         TestCa ca = new TestCa(directory, "ca");
         ca.write("n1", "CN=n1", List.of("n1.member.store"));
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        Map<String, String> flags = ca.settings("n1", "accept");
+        flags.put("tls.provider", provider);
         Names names = new Names();
         try (EventLoops loops = new EventLoops();
                 NodeTls tls = NodeTls.open(
-                        SettingsLoader.load(new SettingsSources(null, Map.of(), ca.settings("n1", "accept")))
+                        SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
                                 .settings()
                                 .tls(),
                         "n1");

@@ -149,6 +149,8 @@ class TlsConnectionsTest {
         assertThat(TlsConnections.describe(
                         new SSLException("Insufficient buffer remaining for AEAD cipher fragment (2). Needs more")))
                 .contains("may not trust");
+        assertThat(TlsConnections.describe(new SSLException("error:1:SSL routines:OPENSSL_internal:BAD_PACKET_LENGTH")))
+                .contains("may not trust");
         assertThat(TlsConnections.describe(new IOException())).isEqualTo("IOException");
         assertThat(TlsConnections.describe(new SSLException(new ClosedChannelException())))
                 .contains("closed the connection");

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,7 +113,7 @@ class PackagesIT {
 
             assertThat(components())
                     .filteredOn(component -> !isConsoleLibrary(component))
-                    .map(component -> text(component, "name") + "-" + text(component, "version") + ".jar")
+                    .map(PackagesIT::jarName)
                     .containsExactlyInAnyOrderElementsOf(bundled);
         }
     }
@@ -149,6 +151,12 @@ class PackagesIT {
         return JsonParser.parseString(sbom).getAsJsonObject().getAsJsonArray("components").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .toList();
+    }
+
+    private static String jarName(JsonObject component) {
+        Matcher classifier = Pattern.compile("classifier=([^&]+)").matcher(text(component, "purl"));
+        return text(component, "name") + "-" + text(component, "version")
+                + (classifier.find() ? "-" + classifier.group(1) : "") + ".jar";
     }
 
     /** The web console's libraries are unpacked into the server's jar. */

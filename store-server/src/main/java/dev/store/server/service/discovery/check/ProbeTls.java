@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -44,7 +45,11 @@ final class ProbeTls {
     }
 
     private static SslContext create(Kind kind) {
-        SslContextBuilder builder = kind.grpc ? GrpcSslContexts.forClient() : SslContextBuilder.forClient();
+        // Netty would prefer BoringSSL, which rejects some key types and costs memory.
+        SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+        if (kind.grpc) {
+            GrpcSslContexts.configure(builder, SslProvider.JDK);
+        }
         if (kind.skipVerify) {
             builder.trustManager(new AnyCertificate());
         }

@@ -25,6 +25,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -68,6 +69,18 @@ class CheckProberTest {
                         check.setPortNumber(port).setTimeoutMs(60_000).build(),
                         1))
                 .join();
+    }
+
+    @Test
+    void checksUseTheJdkBecauseBoringSslRejectsSomeKeyTypes() {
+        Instance instance = Instance.getDefaultInstance();
+        CheckId id = new CheckId("default", InstanceKey.of(instance), "c");
+        for (Check.Builder check : List.of(
+                Check.newBuilder().setGrpc(GrpcCheck.getDefaultInstance()),
+                Check.newBuilder().setTcp(TcpCheck.getDefaultInstance()))) {
+            assertThat(new ProbeTls().context(new ActiveCheck(id, instance, check.build(), 1)))
+                    .isInstanceOf(JdkSslContext.class);
+        }
     }
 
     @Test
