@@ -163,6 +163,11 @@ public interface Replica extends AutoCloseable {
         return ExpiryPause.NONE;
     }
 
+    /** How far the oldest lease is past its TTL; zero on a follower. It looks at every lease. */
+    default Duration leaseOverdue() {
+        return Duration.ZERO;
+    }
+
     /** Returns the remaining TTL of a lease, according to the leader. */
     CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId);
 

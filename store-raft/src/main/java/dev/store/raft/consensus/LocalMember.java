@@ -7,6 +7,7 @@ import dev.store.raft.FollowerStatus;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.datadir.DiskSpace;
+import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.health.ProgressMonitor;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.membership.Membership;
@@ -126,18 +127,17 @@ final class LocalMember implements MemberCalls {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return renew(namespace, leaseIds, readIndex::confirmLeadership);
+        return renew("", namespace, leaseIds, readIndex::confirmLeadership);
     }
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
-        return asker.member().equals(voters.ownTerm().member())
-                ? keepAlive(namespace, leaseIds)
-                : renew(namespace, leaseIds, () -> readIndex.readIndex(asker));
+        boolean own = asker.member().equals(voters.ownTerm().member());
+        return renew(RaftIds.name(asker.member()), namespace, leaseIds, own ? readIndex::confirmLeadership : () -> readIndex.readIndex(asker));
     }
 
     private CompletableFuture<KeepAliveReply> renew(
-            String namespace, List<Long> leaseIds, Supplier<CompletableFuture<Long>> confirm) {
+            String member, String namespace, List<Long> leaseIds, Supplier<CompletableFuture<Long>> confirm) {
         if (!leadership.leading()) {
             return notLeader();
         }
@@ -145,7 +145,7 @@ final class LocalMember implements MemberCalls {
         // moment are later, so neither this leader nor the next one starts to count before it.
         LeaseKeeper.Renewal renewal;
         try {
-            renewal = leases.begin(namespace, renewable.apply(leaseIds));
+            renewal = leases.begin(member, namespace, renewable.apply(leaseIds));
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -239,6 +239,11 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
+    public Duration leaseOverdue() {
+        return core.progress().heartbeats().overdue();
+    }
+
+    @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
         return callLeader(timeout, member -> member.timeToLive(namespace, leaseId));
     }

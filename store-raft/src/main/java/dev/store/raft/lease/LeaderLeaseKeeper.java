@@ -1,6 +1,7 @@
 package dev.store.raft.lease;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -8,6 +9,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.v1.CheckpointLeases;
+import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *       that it renews after it is elected again.
  * </ul>
  *
- * <p>{@link ExpiryClock} and {@link LateOwners} postpone expiry while Store itself is the reason for missing keepalives.
+ * <p>{@link ExpiryRule} computes the deadlines.
  */
 public final class LeaderLeaseKeeper implements LeaseKeeper {
     /** The internal caller that proposes lease renewals, checkpoints and expiries. */
@@ -61,11 +63,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     // A proposal that was neither applied nor reported as failed is repeated after this time.
     private static final long PROPOSE_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private static final long AWAIT_OWNER_NANOS = Duration.ofMillis(500).toNanos();
-
-    private final ExpiryClock clock;
-
     // All guarded by this. Every method is short.
+    private final ExpiryRule rule;
     private final Map<Long, TimedLease> leases = new HashMap<>();
     private final TreeSet<TimedLease> turns = new TreeSet<>(TimedLease.BY_TURN);
     /** The number of keys on each lease whose expiry has been proposed. */
@@ -77,12 +76,18 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     private long baseMs;
     private long baseNanos;
 
-    /** Until this time, an overdue lease is known to wait for its owner. */
-    private long awaitsOwnerUntilNanos;
+    /** Until this time, a lease is known to be extended. */
+    private long extendedUntilNanos;
 
-    /** @param nanoClock monotonic time in ns, such as {@code System::nanoTime} */
-    public LeaderLeaseKeeper(LongSupplier nanoClock) {
-        this.clock = new ExpiryClock(nanoClock);
+    private long reportedTroubleNanos;
+    private long pausedNanos;
+
+    /**
+     * @param nanoClock monotonic time in ns, such as {@code System::nanoTime}
+     * @param maxExtension how much Store's own trouble may add to a TTL
+     */
+    public LeaderLeaseKeeper(LongSupplier nanoClock, Duration maxExtension) {
+        this.rule = new ExpiryRule(nanoClock, maxExtension);
     }
 
     @Override
@@ -92,13 +97,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         term = newTerm;
         baseMs = leaseTimeMs;
         baseNanos = now();
-        LateOwners lateOwners = new LateOwners(states, clock.realNanos());
-        for (LeaseState state : states) {
-            long leftMs = TimedLease.isKeptAlive(state) ? state.ttlMs() : Math.max(0, state.deadlineMs() - leaseTimeMs);
-            TimedLease lease = new TimedLease(state, baseNanos + MILLISECONDS.toNanos(leftMs), baseNanos);
-            lease.noteFailover(lateOwners);
-            add(lease);
-        }
+        states.forEach(state -> add(new TimedLease(state, rule.inherited(state, leaseTimeMs))));
     }
 
     @Override
@@ -123,9 +122,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         settled(state.id());
         long now = now();
         if (lease == null) {
-            add(new TimedLease(state, now + MILLISECONDS.toNanos(state.ttlMs()), now));
+            add(new TimedLease(state, rule.granted(state)));
         } else {
-            lease.changed(state, baseNanos + MILLISECONDS.toNanos(state.deadlineMs() - baseMs));
+            lease.changed(state);
             schedule(lease, nextTurn(lease, now));
         }
     }
@@ -140,7 +139,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     @Override
-    public synchronized Renewal begin(String namespace, List<Long> leaseIds) {
+    public synchronized Renewal begin(String member, String namespace, List<Long> leaseIds) {
         requireLeading(term);
         long now = now();
         List<Long> toRenew = new ArrayList<>();
@@ -148,18 +147,18 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
             TimedLease lease = find(namespace, id);
             if (lease != null) {
                 lease.beginRenewal(now + HOLD_NANOS);
-                lease.noteKeepalive(clock.realNanos());
                 if (lease.needsRenewal()) {
                     toRenew.add(id);
                 }
             }
         }
-        return new Renewal(namespace, leaseIds, now, term, toRenew);
+        return new Renewal(member, namespace, leaseIds, now, term, toRenew);
     }
 
     @Override
     public synchronized List<Long> complete(Renewal renewal) {
         requireLeading(renewal.term());
+        now();
         List<Long> granted = new ArrayList<>(renewal.leaseIds().size());
         long contested = 0;
         for (long id : renewal.leaseIds()) {
@@ -173,7 +172,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
                 // The keepalive took so long that an expiry or a checkpoint was proposed for the lease meanwhile.
                 contested = id;
             } else {
-                lease.renewedAt(renewal.atNanos());
+                rule.renewed(lease.timer, lease.state(), renewal.atNanos(), renewal.member());
             }
             granted.add(lease.state().ttlMs());
         }
@@ -201,7 +200,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     @Override
     public synchronized long remainingMs(long leaseId) {
         TimedLease lease = leading ? leases.get(leaseId) : null;
-        return lease == null ? -1 : Math.max(0, MILLISECONDS.convert(Duration.ofNanos(lease.deadlineNanos() - now())));
+        long now = now();
+        return lease == null ? -1 : Math.max(0, NANOSECONDS.toMillis(deadlineNanos(lease) - now));
     }
 
     @Override
@@ -213,22 +213,21 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         DueCommands due = new DueCommands();
         while (!turns.isEmpty() && turns.first().turnNanos <= now && due.commands() < COMMANDS_PER_TURN) {
             TimedLease lease = turns.first();
+            long deadline = deadlineNanos(lease);
+            if (rule.deadlineNanos(lease.timer, lease.state()) > lease.timer.dueNanos()) {
+                extendedUntilNanos = Math.max(extendedUntilNanos, deadline);
+            }
             if (mayPropose(lease, now)) {
-                if (isExpired(lease, now)) {
-                    if (lease.isAwaited(clock.realNanos())) {
-                        awaitsOwnerUntilNanos = now + 2 * AWAIT_OWNER_NANOS;
-                        schedule(lease, now + AWAIT_OWNER_NANOS);
-                        continue;
-                    }
+                if (ceilMs(deadline) <= leaseTimeMs(now)) {
                     if (keysExpiring >= MAX_EXPIRING_KEYS
                             && !expiring.containsKey(lease.state().id())) {
                         break;
                     }
                     markExpiring(lease);
-                    due.expire(lease, expiryMs(lease));
+                    due.expire(lease, ceilMs(deadline));
                     lease.proposed(now);
-                } else if (lease.checkpointNanos() <= now) {
-                    due.checkpoint(lease, ceilMs(lease.deadlineNanos()));
+                } else if (lease.checkpointNanos(deadline) <= now) {
+                    due.checkpoint(lease, ceilMs(deadline));
                     lease.proposed(now);
                 }
             }
@@ -260,33 +259,33 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     @Override
-    public synchronized ExpiryPause pauseFor(@Nullable String trouble) {
-        String cause = null;
-        if (leases.isEmpty()) {
-            clock.release();
-        } else if (trouble == null) {
-            clock.run();
-        } else {
-            clock.stop();
-            cause = clock.hasAllowance() ? trouble : null;
+    public synchronized ExpiryPause observe(Map<String, ClientLoad> trouble) {
+        if (!leading) {
+            return new ExpiryPause(null, Duration.ofNanos(pausedNanos));
         }
-        if (cause == null && now() < awaitsOwnerUntilNanos) {
-            cause = "the clients of a namespace are still reconnecting after a failover";
+        boolean stalled = rule.observe(trouble);
+        // A backlog alone usually extends no lease.
+        boolean extended = now() < extendedUntilNanos;
+        String cause = leases.isEmpty() ? null : ExpiryPause.describe(trouble, extended);
+        if (!leases.isEmpty() && (cause != null || stalled)) {
+            pausedNanos += rule.troubleNanos() - reportedTroubleNanos;
         }
-        return new ExpiryPause(cause, clock.paused());
+        reportedTroubleNanos = rule.troubleNanos();
+        return new ExpiryPause(cause, Duration.ofNanos(pausedNanos));
     }
 
     @Override
-    public synchronized void memberLost() {
+    public synchronized void memberLost(String member) {
+        rule.memberLost(member);
+    }
+
+    @Override
+    public synchronized Duration overdue() {
         long now = now();
-        LateOwners lateOwners =
-                new LateOwners(leases.values().stream().map(TimedLease::state).toList(), clock.realNanos());
-        leases.values().forEach(lease -> lease.awaitOwner(lateOwners, now));
-    }
-
-    @Override
-    public synchronized int size() {
-        return leases.size();
+        return Duration.ofNanos(now
+                - leases.values().stream()
+                        .mapToLong(lease -> lease.timer.dueNanos())
+                        .reduce(now, Math::min));
     }
 
     private void markExpiring(TimedLease lease) {
@@ -306,24 +305,17 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
         return !waitsForOutcome && !lease.isHeld(now);
     }
 
-    private boolean isExpired(TimedLease lease, long now) {
-        return lease.deadlineNanos() <= now && expiryMs(lease) <= leaseTimeMs(now);
-    }
-
-    /**
-     * The lease clock time at which the lease may expire. The replicated deadline is never later than the in-memory
-     * one.
-     */
-    private long expiryMs(TimedLease lease) {
-        return Math.max(ceilMs(lease.deadlineNanos()), lease.state().deadlineMs());
+    /** The replicated deadline is later than the rule's if one log entry revoked the lease and granted it again. */
+    private long deadlineNanos(TimedLease lease) {
+        return Math.max(rule.deadlineNanos(lease.timer, lease.state()), toNanos(lease.state().deadlineMs()));
     }
 
     private long nextTurn(TimedLease lease, long now) {
         if (lease.isProposed()) {
             return Math.max(now + RECHECK_NANOS, lease.proposedNanos() + PROPOSE_AGAIN_NANOS);
         }
-        long over = Math.max(lease.deadlineNanos(), baseNanos + MILLISECONDS.toNanos(expiryMs(lease) - baseMs));
-        long wanted = Math.min(lease.checkpointNanos(), over);
+        long deadline = deadlineNanos(lease);
+        long wanted = Math.min(lease.checkpointNanos(deadline), toNanos(ceilMs(deadline)));
         // The time is in the past while a keepalive is in flight, or just after a proposal failed.
         return wanted > now ? wanted : now + RECHECK_NANOS;
     }
@@ -340,8 +332,8 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     private void clear() {
-        clock.release();
-        awaitsOwnerUntilNanos = 0;
+        rule.reset();
+        extendedUntilNanos = 0;
         leases.clear();
         turns.clear();
         expiring.clear();
@@ -361,11 +353,15 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     private long now() {
-        return clock.now();
+        return rule.now();
     }
 
     private long leaseTimeMs(long now) {
         return baseMs + (now - baseNanos) / 1_000_000;
+    }
+
+    private long toNanos(long leaseTimeMs) {
+        return baseNanos + MILLISECONDS.toNanos(leaseTimeMs - baseMs);
     }
 
     /** Converts a time to the lease clock, rounding up. */

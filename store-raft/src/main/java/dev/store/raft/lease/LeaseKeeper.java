@@ -1,10 +1,11 @@
 package dev.store.raft.lease;
 
+import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.Command;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
  * Tracks lease deadlines on the leader, and decides which lease commands must be proposed.
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>All times are monotonic; the wall clock is never used. Thread-safe, and no method blocks.
  */
 public interface LeaseKeeper extends LeaseObserver {
-
-    /** From this many leases on, their owners can be in each other's way when they all reconnect. */
-    int FLEET_LEASES = 100;
 
     /**
      * Starts tracking, because this member has become the leader and has applied all entries of earlier terms.
@@ -43,9 +41,10 @@ public interface LeaseKeeper extends LeaseObserver {
      * The first step of a keepalive, when the request arrives. It records the time, and returns what must happen before
      * the acknowledgement.
      *
+     * @param member the name of the member that received the keepalive; empty if it is not known
      * @throws dev.store.api.error.StoreException with {@code NO_LEADER} if this member is not the leader
      */
-    Renewal begin(String namespace, List<Long> leaseIds);
+    Renewal begin(String member, String namespace, List<Long> leaseIds);
 
     /**
      * The last step of a keepalive: sets each deadline to the time of {@code begin} plus the TTL. Call it after this
@@ -77,18 +76,19 @@ public interface LeaseKeeper extends LeaseObserver {
     List<Command> due();
 
     /**
-     * Pauses or resumes expiry. A leader calls this several times a second; when the calls cease, expiry pauses too.
+     * Reports which members do not serve keepalives in time. A leader calls this several times a second; when the calls
+     * cease, it counts as stalled.
      *
-     * @param trouble why Store does not serve heartbeats in time; null if it does
+     * @param trouble the load of each member that does not keep up, by name
      * @return the pause that is in effect
      */
-    ExpiryPause pauseFor(@Nullable String trouble);
+    ExpiryPause observe(Map<String, ClientLoad> trouble);
 
-    /** Restarts the TTLs of leases that are kept alive, as an election does, because their owners may have used a member that is gone. */
-    void memberLost();
+    /** Reports that a member is gone, so that its clients must find another one. */
+    void memberLost(String member);
 
-    /** The number of leases; 0 on a follower. */
-    int size();
+    /** How far the oldest lease is past its TTL; zero if none is, and on a follower. It looks at every lease. */
+    Duration overdue();
 
     /** Whether {@link #due} may have a command within this time, for the leases that exist now. False on a follower. */
     boolean isDueWithin(Duration time);
@@ -99,6 +99,7 @@ public interface LeaseKeeper extends LeaseObserver {
     /**
      * A keepalive in flight.
      *
+     * @param member the member that received it
      * @param namespace the namespace of the leases
      * @param leaseIds the leases, in the order of the request
      * @param atNanos the monotonic time at which it arrived
@@ -106,7 +107,7 @@ public interface LeaseKeeper extends LeaseObserver {
      * @param toRenew the leases for which a {@code RenewLeases} command must be applied first; empty for most
      *     keepalives
      */
-    record Renewal(String namespace, List<Long> leaseIds, long atNanos, long term, List<Long> toRenew) {
+    record Renewal(String member, String namespace, List<Long> leaseIds, long atNanos, long term, List<Long> toRenew) {
         public Renewal {
             leaseIds = List.copyOf(leaseIds);
             toRenew = List.copyOf(toRenew);

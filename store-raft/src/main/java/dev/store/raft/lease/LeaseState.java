@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param keptAlive whether the owner has renewed the lease since the deadline was replicated. That deadline is then
  *     outdated, and a new leader gives the lease its full TTL from the start of its leadership
  * @param attachedKeys the number of attached keys
+ * @param instance whether its keys are only the heartbeat or check results of service instances. It is derived from the
+ *     keys, and apply does not depend on it
  * @param owner the caller that granted the lease; null if it has no owner
  */
 public record LeaseState(
@@ -28,6 +30,7 @@ public record LeaseState(
         long epoch,
         boolean keptAlive,
         int attachedKeys,
+        boolean instance,
         @Nullable Owner owner) {
 
     /** A lease with at most this TTL counts as kept alive from its grant, so its first keepalive needs no log entry. */
@@ -35,5 +38,10 @@ public record LeaseState(
 
     public LeaseState {
         Objects.requireNonNull(namespace, "namespace");
+    }
+
+    /** Whether a new leader gives the lease its full TTL, so that a keepalive needs no log entry. */
+    boolean isRestartedByElection() {
+        return keptAlive || ttlMs <= SHORT_TTL_MS;
     }
 }

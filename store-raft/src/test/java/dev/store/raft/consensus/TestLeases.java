@@ -4,13 +4,14 @@ import dev.store.raft.lease.ExpiryPause;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.lease.LeaseState;
+import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.Command;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
 /** A stub {@link LeaseKeeper} that has no leases and records its calls. */
 final class TestLeases implements LeaseKeeper {
@@ -46,9 +47,9 @@ final class TestLeases implements LeaseKeeper {
     public void removed(long leaseId) {}
 
     @Override
-    public Renewal begin(String namespace, List<Long> leaseIds) {
+    public Renewal begin(String member, String namespace, List<Long> leaseIds) {
         calls.add("begin");
-        return new Renewal(namespace, leaseIds, System.nanoTime(), term, List.of());
+        return new Renewal(member, namespace, leaseIds, System.nanoTime(), term, List.of());
     }
 
     @Override
@@ -79,15 +80,15 @@ final class TestLeases implements LeaseKeeper {
     }
 
     @Override
-    public ExpiryPause pauseFor(@Nullable String trouble) {
+    public ExpiryPause observe(Map<String, ClientLoad> trouble) {
         return ExpiryPause.NONE;
     }
 
     @Override
-    public void memberLost() {}
+    public void memberLost(String member) {}
 
     @Override
-    public int size() {
-        return 0;
+    public Duration overdue() {
+        return Duration.ZERO;
     }
 }

@@ -3,8 +3,10 @@ package dev.store.raft.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.lease.LeaderLeaseKeeper;
+import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.lease.LeaseState;
 import dev.store.raft.storage.MemoryStore;
+import dev.store.raft.v1.Area;
 import dev.store.raft.v1.CheckpointLeases;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -12,6 +14,7 @@ import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LogBatch;
 import dev.store.raft.v1.RenewLeases;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,13 +124,40 @@ class LeaseFencesTest {
 
     @Test
     void theLeaderKnowsALeaseBeforeViewsAndWatchersHearOfIt() {
-        LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> 0);
-        keeper.lead(TERM, 0, List.of());
+        LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> 0, Duration.ofMinutes(2));
+        keeper.lead(TERM, test.leaseTimeMs, List.of());
         List<Long> remainingMs = new ArrayList<>();
 
         new TestKeyspace(new MemoryStore(), keeper, () -> remainingMs.add(keeper.remainingMs(7)))
                 .apply(Commands.grant(7, 60_000));
 
         assertThat(remainingMs).containsExactly(60_000L);
+    }
+
+    @Test
+    void aLeaseBelongsToAnInstanceOnlyWhileItHasNoOtherKey() {
+        List<Boolean> reported = new ArrayList<>();
+        MemoryStore store = new MemoryStore();
+        TestKeyspace observed = new TestKeyspace(
+                store,
+                new LeaseObserver() {
+                    @Override
+                    public void changed(LeaseState lease) {
+                        reported.add(lease.instance());
+                    }
+
+                    @Override
+                    public void removed(long leaseId) {}
+                },
+                () -> {});
+
+        observed.applyAll(Commands.grant(7, 5_000), Commands.grant(8, 5_000));
+        observed.apply(Commands.put("heartbeat", "", 7).toBuilder().setArea(Area.AREA_RECORDS).build());
+        observed.apply(Commands.put("heartbeat", "", 8));
+        assertThat(new TestKeyspace(store).keyspace.leases()).extracting(LeaseState::instance).containsExactly(true, false);
+        observed.apply(Commands.put("lock", "", 7).toBuilder().setArea(Area.AREA_RECORDS).build());
+
+        assertThat(reported).containsExactly(false, false, true, false);
+        assertThat(new TestKeyspace(store).keyspace.leases()).noneMatch(LeaseState::instance);
     }
 }

@@ -20,7 +20,7 @@ class LeaderLeaseKeeperTest {
 
     // The clock wraps in the middle of the tests, as System.nanoTime may.
     private long nanos = Long.MAX_VALUE - 2_000_000_000L;
-    private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
+    private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos, Duration.ofMinutes(2));
     private final LeaseStateModel model = new LeaseStateModel();
 
     @Test
@@ -68,7 +68,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
         pass(4_000);
-        Renewal renewal = keeper.begin("", List.of(1L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L));
         assertThat(renewal.toRenew()).isEmpty();
         pass(500);
         assertThat(keeper.complete(renewal)).containsExactly(5_000L);
@@ -84,12 +84,12 @@ class LeaderLeaseKeeperTest {
     void theFirstKeepaliveOfALongLeaseMustBeReplicatedAndLaterOnesNeedNot() {
         lead();
         grant(1, 60_000);
-        Renewal first = keeper.begin("", List.of(1L));
+        Renewal first = keeper.begin("a", "", List.of(1L));
         assertThat(first.toRenew()).containsExactly(1L);
         renew(first);
         assertThat(keeper.complete(first)).containsExactly(60_000L);
 
-        Renewal second = keeper.begin("", List.of(1L));
+        Renewal second = keeper.begin("a", "", List.of(1L));
         assertThat(second.toRenew()).isEmpty();
     }
 
@@ -108,7 +108,7 @@ class LeaderLeaseKeeperTest {
         pass(1_000);
         assertThat(applyDue()).isEmpty();
 
-        assertThat(keeper.begin("", List.of(1L)).toRenew()).containsExactly(1L);
+        assertThat(keeper.begin("a", "", List.of(1L)).toRenew()).containsExactly(1L);
     }
 
     @Test
@@ -122,9 +122,9 @@ class LeaderLeaseKeeperTest {
 
     @Test
     void aNewLeaderKeepsCheckpointedDeadlinesAndGivesRenewedLeasesTheirFullTtl() {
-        LeaseState written = new LeaseState(1, "default", 60_000, 0, 100_000, 3, false, 0, null);
-        LeaseState kept = new LeaseState(2, "default", 60_000, 0, 100_000, 3, true, 0, null);
-        LeaseState shortOne = new LeaseState(3, "default", 5_000, 0, 71_000, 3, true, 0, null);
+        LeaseState written = new LeaseState(1, "default", 60_000, 0, 100_000, 3, false, 0, false, null);
+        LeaseState kept = new LeaseState(2, "default", 60_000, 0, 100_000, 3, true, 0, false, null);
+        LeaseState shortOne = new LeaseState(3, "default", 5_000, 0, 71_000, 3, true, 0, false, null);
         keeper.lead(TERM, 70_000, List.of(written, kept, shortOne));
 
         assertThat(keeper.remainingMs(1)).isEqualTo(30_000);
@@ -142,7 +142,7 @@ class LeaderLeaseKeeperTest {
 
         assertThat(keeper.due()).isEmpty();
         assertThat(keeper.remainingMs(1)).isEqualTo(-1);
-        assertThatThrownBy(() -> keeper.begin("", List.of(1L))).isInstanceOfSatisfying(StoreException.class, e -> {
+        assertThatThrownBy(() -> keeper.begin("a", "", List.of(1L))).isInstanceOfSatisfying(StoreException.class, e -> {
             assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER);
         });
     }
@@ -151,7 +151,7 @@ class LeaderLeaseKeeperTest {
     void aKeepaliveThatSpansAChangeOfLeaderIsNotAcknowledged() {
         lead();
         grant(1, 5_000);
-        Renewal renewal = keeper.begin("", List.of(1L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L));
         keeper.follow();
         keeper.lead(TERM + 2, model.leaseTimeMs(), model.leases());
 
@@ -165,7 +165,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
         pass(4_900);
-        Renewal renewal = keeper.begin("", List.of(1L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L));
         pass(1_000);
         assertThat(keeper.due()).isEmpty();
         assertThat(keeper.complete(renewal)).containsExactly(5_000L);
@@ -178,7 +178,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
         pass(4_900);
-        keeper.begin("", List.of(1L));
+        keeper.begin("a", "", List.of(1L));
         pass(4_999);
         assertThat(keeper.due()).isEmpty();
         pass(100);
@@ -190,7 +190,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
         pass(4_900);
-        keeper.abandon(keeper.begin("", List.of(1L)));
+        keeper.abandon(keeper.begin("a", "", List.of(1L)));
         pass(200);
         assertThat(applyDue()).hasSize(1);
     }
@@ -202,7 +202,7 @@ class LeaderLeaseKeeperTest {
         grant(2, 5_000);
         pass(5_000);
         List<Command> expiry = keeper.due();
-        Renewal renewal = keeper.begin("", List.of(1L, 2L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L, 2L));
         assertThat(renewal.toRenew()).containsExactly(1L, 2L);
 
         // For lease 1 the renewal comes first in the log, and for lease 2 the expiry.
@@ -224,7 +224,7 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
         pass(4_900);
-        Renewal renewal = keeper.begin("", List.of(1L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L));
         pass(6_000);
         assertThat(keeper.due()).hasSize(1);
 
@@ -253,7 +253,7 @@ class LeaderLeaseKeeperTest {
         pass(5_000);
         List<Command> expiry = keeper.due();
         expiry.forEach(keeper::failed);
-        Renewal renewal = keeper.begin("", List.of(1L));
+        Renewal renewal = keeper.begin("a", "", List.of(1L));
         assertThat(renewal.toRenew()).containsExactly(1L);
         renew(renewal);
         assertThat(keeper.complete(renewal)).containsExactly(5_000L);
@@ -279,8 +279,8 @@ class LeaderLeaseKeeperTest {
         lead();
         grant(1, 5_000);
 
-        assertThat(keeper.complete(keeper.begin("other", List.of(1L)))).containsExactly(0L);
-        assertThat(keeper.complete(keeper.begin("default", List.of(9L, 1L)))).containsExactly(0L, 5_000L);
+        assertThat(keeper.complete(keeper.begin("a", "other", List.of(1L)))).containsExactly(0L);
+        assertThat(keeper.complete(keeper.begin("a", "default", List.of(9L, 1L)))).containsExactly(0L, 5_000L);
     }
 
     @Test
@@ -301,7 +301,7 @@ class LeaderLeaseKeeperTest {
     void leasesWithManyKeysExpireAFewAtATime() {
         List<LeaseState> leases = new ArrayList<>();
         for (int id = 1; id <= 10; id++) {
-            leases.add(new LeaseState(id, "default", 5_000, 0, 5_000, id, true, 6_000, null));
+            leases.add(new LeaseState(id, "default", 5_000, 0, 5_000, id, true, 6_000, false, null));
         }
         keeper.lead(TERM, 0, leases);
         pass(5_000);
@@ -324,8 +324,8 @@ class LeaderLeaseKeeperTest {
                 TERM,
                 0,
                 List.of(
-                        new LeaseState(1, "default", 5_000, 0, 5_000, 1, true, 10_000, null),
-                        new LeaseState(2, "default", 5_000, 0, 5_000, 2, true, 10_000, null)));
+                        new LeaseState(1, "default", 5_000, 0, 5_000, 1, true, 10_000, false, null),
+                        new LeaseState(2, "default", 5_000, 0, 5_000, 2, true, 10_000, false, null)));
         pass(5_000);
         List<Command> first = keeper.due();
         assertThat(first).hasSize(1);
@@ -345,7 +345,7 @@ class LeaderLeaseKeeperTest {
         for (int round = 0; round < 5; round++) {
             pass(3_000);
             for (int from = 0; from < ids.size(); from += 10_000) {
-                Renewal renewal = keeper.begin("", ids.subList(from, from + 10_000));
+                Renewal renewal = keeper.begin("a", "", ids.subList(from, from + 10_000));
                 assertThat(renewal.toRenew()).isEmpty();
                 assertThat(keeper.complete(renewal)).doesNotContain(0L);
             }
@@ -370,7 +370,7 @@ class LeaderLeaseKeeperTest {
         keeper.follow();
         keeper.lead(TERM + 2, model.leaseTimeMs(), model.leases());
         pass(100);
-        assertThat(keeper.complete(keeper.begin("", List.of(1L)))).containsExactly(5_000L);
+        assertThat(keeper.complete(keeper.begin("a", "", List.of(1L)))).containsExactly(5_000L);
 
         late.forEach(command -> model.apply(
                 new LeaseStateModel.Entry(TERM + 2, TERM + 2, keeper.leaseTimeMs() + 90_000, command), keeper));
@@ -393,7 +393,7 @@ class LeaderLeaseKeeperTest {
     }
 
     private void keepAlive(long id) {
-        Renewal renewal = keeper.begin("", List.of(id));
+        Renewal renewal = keeper.begin("a", "", List.of(id));
         renew(renewal);
         keeper.complete(renewal);
     }

@@ -7,6 +7,7 @@ import dev.store.raft.lease.LeaseKeeper.Renewal;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.RenewLeases;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +80,7 @@ class LeaseExpiryRandomizedTest {
 
     private void keepAlive(Member leading, long id, Random random) {
         long requestedNanos = nanos;
-        Renewal renewal = leading.keeper.begin("", List.of(id));
+        Renewal renewal = leading.keeper.begin("a", "", List.of(id));
         nanos += random.nextInt(random.nextInt(30) == 0 ? 7_000 : 300) * 1_000_000L;
         if (random.nextInt(5) == 0) {
             proposeDue(random, true);
@@ -163,7 +164,7 @@ class LeaseExpiryRandomizedTest {
 
     private final class Member {
         private final LeaseStateModel model = new LeaseStateModel();
-        private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos);
+        private final LeaderLeaseKeeper keeper = new LeaderLeaseKeeper(() -> nanos, Duration.ofMinutes(2));
         private int applied;
     }
 

@@ -47,6 +47,7 @@ final class LeaseStateModel {
                             ++changes,
                             ttl <= LeaseState.SHORT_TTL_MS,
                             0,
+                            false,
                             null),
                     keeper);
         } else if (command.hasRenewLeases()) {
@@ -103,6 +104,7 @@ final class LeaseStateModel {
                 ++changes,
                 keptAlive,
                 lease.attachedKeys(),
+                false,
                 null);
     }
 

@@ -99,7 +99,7 @@ final class SimLeaseOwner {
             int incarnation = member.incarnation();
             LeaseKeeper keeper = member.keeper();
             try {
-                LeaseKeeper.Renewal renewal = keeper.begin("", List.of(lease));
+                LeaseKeeper.Renewal renewal = keeper.begin("a", "", List.of(lease));
                 time.after(0, cluster.calm ? 5 : 120, () -> {
                     if (member.incarnation() == incarnation) {
                         proved(member, keeper, renewal, term, requestedNanos);

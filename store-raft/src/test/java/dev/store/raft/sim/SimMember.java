@@ -93,7 +93,7 @@ final class SimMember implements WatchSource, AppliedListener {
     private void start() {
         up = true;
         LongSupplier clock = clock();
-        keeper = new LeaderLeaseKeeper(clock);
+        keeper = new LeaderLeaseKeeper(clock, Duration.ofMinutes(2));
         openKeyspace();
         int mine = incarnation;
         hub = new RingWatchHub(

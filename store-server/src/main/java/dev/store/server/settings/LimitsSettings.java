@@ -6,6 +6,7 @@ import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsSection;
+import java.time.Duration;
 
 /**
  * Settings for limits that an operator may lower, and for the read pool.
@@ -15,9 +16,10 @@ import dev.store.server.core.settings.SettingsSection;
  * @param watchesPerMember the maximum number of watches on this node
  * @param readThreads the number of threads for range reads, streamed ranges and hashes
  * @param readQueue the maximum number of range reads that wait for a thread
+ * @param leaseExtension the maximum time that Store's own trouble adds to the TTL of a lease
  */
 public record LimitsSettings(
-        long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
+        long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue, Duration leaseExtension) {
 
     static final SettingsSection SECTION = new SettingsSection("limits");
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
@@ -45,6 +47,17 @@ public record LimitsSettings(
             SettingType.number(1, 1_000_000),
             "4096",
             "Maximum number of range reads that wait for a thread. Further reads fail with OVERLOADED.");
+    private static final Setting<Duration> LEASE_EXTENSION = SECTION.setting(
+            "lease-extension",
+            SettingType.duration("0s", "1h"),
+            "2m",
+            "Maximum time that the leader adds to a TTL because a member was slow or lost. A lease that does not belong to an"
+                    + " instance is also extended by at most its own TTL.");
+
+    /** The released form without {@code leaseExtension}, which gets its default. */
+    public LimitsSettings(long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
+        this(requestBytes, watchesPerStream, watchesPerMember, readThreads, readQueue, Duration.ofMinutes(2));
+    }
 
     LimitsSettings(SettingValues values) {
         this(
@@ -52,6 +65,6 @@ public record LimitsSettings(
                 values.get(WATCHES_PER_STREAM),
                 values.get(WATCHES_PER_MEMBER),
                 values.get(READ_THREADS),
-                values.get(READ_QUEUE));
+                values.get(READ_QUEUE), values.get(LEASE_EXTENSION));
     }
 }

@@ -5,30 +5,22 @@ import dev.store.raft.lease.ExpiryPause;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.HealthReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Decides from the members' health reports whether Store keeps heartbeats from being served, so that the leader must pause expiry (ADR 0038).
- *
- * <p>A delay of connected clients' heartbeats always counts. A backlog of new connections, or a refusal, is something that one
- * client can cause. It therefore counts only during a <em>recovery</em>, which no client can start: the time after the leader has changed or a
- * member has left, while the cluster has a fleet. Quotas and denied permissions never count.
- */
+/** Measures whether this member delays keepalives, and passes the trouble in all members' health reports to the lease keeper (ADR 0038). */
 public final class HeartbeatTrouble {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatTrouble.class);
-
-    /** A recovery ends after this many health checks without trouble. Clients notice a silent member within that time. */
-    static final int QUIET_CHECKS = 20;
-
-    /** A recovery also ends after this many health checks in all. */
-    static final int RECOVERY_CHECKS = 120;
 
     /** A shorter pause is only counted in the metrics. */
     private static final int REPORTED_AFTER_CHECKS = 3;
@@ -48,14 +40,11 @@ public final class HeartbeatTrouble {
     // Written only by the replica's timer.
     private volatile long checks;
     private volatile long leaderSinceCheck;
-    private volatile @Nullable String trouble;
+    private volatile Map<String, ClientLoad> trouble = Map.of();
     private volatile ExpiryPause pause = ExpiryPause.NONE;
     private volatile @Nullable String problem;
     private volatile HealthReport previous = HealthReport.getDefaultInstance();
-    private List<String> reporters = List.of();
-    private long ledTerm;
-    private long recoveryUntilCheck;
-    private long quietAtCheck;
+    private Set<String> present = Set.of();
     private int pausedChecks;
 
     HeartbeatTrouble(LeaseKeeper leases) {
@@ -98,47 +87,21 @@ public final class HeartbeatTrouble {
         if (!isUnder(previous, own.getTerm(), own.getLeader())) {
             leaderSinceCheck = check;
         }
-        detectRecovery(own, others);
         previous = own;
-        boolean recovers = check < Math.min(recoveryUntilCheck, quietAtCheck);
-        trouble = Stream.concat(Stream.of(own), others.stream())
-                .filter(report -> isUnder(report, own.getTerm(), own.getMember()))
-                .filter(report -> report.getClientLoad() == ClientLoad.CLIENT_LOAD_DELAYED
-                        || (recovers && report.getClientLoad() == ClientLoad.CLIENT_LOAD_BACKLOG))
-                .map(HeartbeatTrouble::describe)
-                .findFirst()
-                .orElse(null);
-        if (recovers && trouble != null) {
-            quietAtCheck = check + QUIET_CHECKS;
-        }
+        // A member that shuts down refuses calls for several seconds while it still sends reports.
+        Set<String> reachable = others.stream()
+                .map(HealthReport::getMember)
+                .filter(own::containsRoundTripMs)
+                .collect(Collectors.toSet());
+        present.stream().filter(id -> !reachable.contains(id)).forEach(id -> leases.memberLost(RaftIds.name(id)));
+        present = reachable;
+        Map<String, ClientLoad> troubled = new TreeMap<>();
+        Stream.concat(Stream.of(own), others.stream())
+                .filter(report -> report.getTerm() == own.getTerm() && report.getClientLoad() != ClientLoad.CLIENT_LOAD_UNSPECIFIED)
+                .forEach(report -> troubled.put(RaftIds.name(report.getMember()), report.getClientLoad()));
+        trouble = troubled;
         apply();
         report(pause.cause());
-    }
-
-    private void detectRecovery(HealthReport own, List<HealthReport> others) {
-        List<String> present = others.stream().map(HealthReport::getMember).toList();
-        boolean elected = own.getReady() && own.getLeader().equals(own.getMember()) && own.getTerm() != ledTerm;
-        // A member that shuts down refuses calls for several seconds while it still sends reports.
-        boolean lost = !present.containsAll(reporters)
-                || !own.getRoundTripMsMap()
-                        .keySet()
-                        .containsAll(previous.getRoundTripMsMap().keySet());
-        if ((elected || lost) && leases.size() >= LeaseKeeper.FLEET_LEASES) {
-            recoveryUntilCheck = checks + RECOVERY_CHECKS;
-            quietAtCheck = checks + QUIET_CHECKS;
-            if (!elected) {
-                leases.memberLost();
-            }
-        }
-        ledTerm = elected ? own.getTerm() : ledTerm;
-        reporters = present;
-    }
-
-    private static String describe(HealthReport report) {
-        return "member \"" + RaftIds.name(report.getMember()) + "\" "
-                + (report.getClientLoad() == ClientLoad.CLIENT_LOAD_DELAYED
-                        ? "delays heartbeats"
-                        : "has a backlog of reconnecting clients");
     }
 
     private void report(@Nullable String cause) {
@@ -148,16 +111,19 @@ public final class HeartbeatTrouble {
         if (next != null && problem == null) {
             LOG.warn("{}", next);
         } else if (next == null && problem != null) {
-            // A member that has lost its leadership times no leases, but still has the followers' last reports.
-            boolean atLimit = trouble != null && leases.size() > 0;
-            LOG.info("expiry resumed{}", atLimit ? ", because the pause reached its limit: " + trouble : "");
+            LOG.info("expiry resumed");
         }
         problem = next;
     }
 
-    /** Passes the decision to the lease keeper. The replica's timer calls it several times a second. */
+    /** Passes the trouble to the lease keeper. The replica's timer calls it several times a second. */
     public void apply() {
-        pause = leases.pauseFor(trouble);
+        pause = leases.observe(trouble);
+    }
+
+    /** How far the oldest lease is past its TTL. */
+    public Duration overdue() {
+        return leases.overdue();
     }
 
     /** The pause that is in effect. */

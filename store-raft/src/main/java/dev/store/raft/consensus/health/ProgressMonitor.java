@@ -249,7 +249,7 @@ public final class ProgressMonitor {
         return refusal == null ? request.get() : CompletableFuture.failedFuture(refusal);
     }
 
-    /** Like {@link #admit}, for a keepalive. A refusal pauses expiry. */
+    /** Like {@link #admit}, for a keepalive. A refusal counts as a delay of this member. */
     public <T> CompletableFuture<T> admitKeepAlive(Supplier<CompletableFuture<T>> request) {
         StoreException refusal = refusal(false);
         if (refusal == null) {

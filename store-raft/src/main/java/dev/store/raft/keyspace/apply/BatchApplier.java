@@ -353,8 +353,7 @@ final class BatchApplier {
         }
         records.stageAll(mutation.records());
         for (Map.Entry<Long, Integer> change : mutation.attachedChanges().entrySet()) {
-            leases.count(change.getKey(), change.getValue());
-            leaseCommands.attached(change.getKey(), change.getValue());
+            leaseCommands.count(change.getKey(), change.getValue(), mutation.attachesOtherKeys(change.getKey()));
         }
         revisions.add(new RevisionEvents(revision, changes));
     }

@@ -68,14 +68,18 @@ final class LeaseCommands {
     }
 
     /**
-     * Records that keys were attached to a lease. The leader limits how many keys it expires at once, so it is notified
-     * each time the count has doubled.
+     * Records that keys were attached to a lease, or detached from it. The leader limits how many keys it expires at
+     * once, so it is notified each time the count has doubled. It is also notified if the kind of the lease changes.
      */
-    void attached(long id, int more) {
-        LeaseState lease = more > 0 ? leases.get(id) : null;
-        if (lease != null
-                && lease.attachedKeys() >= MIN_REPORTED_KEYS
-                && Integer.highestOneBit(lease.attachedKeys()) > lease.attachedKeys() - more) {
+    void count(long id, int more, boolean otherKeys) {
+        LeaseState before = leases.get(id);
+        LeaseState lease = leases.count(id, more, otherKeys);
+        if (before == null || lease == null) {
+            return;
+        }
+        boolean doubled = lease.attachedKeys() >= MIN_REPORTED_KEYS
+                && Integer.highestOneBit(lease.attachedKeys()) > before.attachedKeys();
+        if (doubled || lease.instance() != before.instance()) {
             changed.add(id);
         }
     }
@@ -112,6 +116,7 @@ final class LeaseCommands {
                 nextEpoch(),
                 keptAlive,
                 0,
+                false,
                 leases.intern(owner)));
         return GrantLeaseResult.newBuilder()
                 .setLeaseId(id)
@@ -250,6 +255,7 @@ final class LeaseCommands {
                 nextEpoch(),
                 keptAlive,
                 lease.attachedKeys(),
+                lease.instance(),
                 lease.owner());
     }
 }

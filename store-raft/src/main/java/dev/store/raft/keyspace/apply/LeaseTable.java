@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.Owner;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.rows.RowReader;
 import dev.store.raft.keyspace.rows.RowWriter;
 import dev.store.raft.keyspace.rows.Rows;
@@ -41,7 +43,7 @@ final class LeaseTable {
         }
         try (RowCursor rows = reader.cursor(Rows.table('a'), Rows.table('b'))) {
             for (boolean valid = rows.first(); valid; valid = rows.next()) {
-                table.count(Rows.number(rows.key()), 1);
+                table.count(Rows.number(rows.key()), 1, !isHealthRecord(Rows.keyOfAttachment(rows.key())));
             }
         }
         return table;
@@ -105,9 +107,23 @@ final class LeaseTable {
         batch.delete(Rows.lease(leaseId));
     }
 
-    /** Adjusts the number of keys on a lease. Does nothing for a lease that was removed together with its keys. */
-    void count(long leaseId, int change) {
-        leases.computeIfPresent(
+    /** Whether a key is the heartbeat of an instance, or the result of one of its checks. */
+    static boolean isHealthRecord(ByteString scopedKey) {
+        if (ScopedKey.area(scopedKey) != ScopedKey.RECORD_AREA) {
+            return false;
+        }
+        ByteString key = ScopedKey.key(scopedKey);
+        return !key.isEmpty() && (key.byteAt(0) == RecordKind.HEARTBEAT.letter() || key.byteAt(0) == RecordKind.CHECK.letter());
+    }
+
+    /**
+     * Adjusts the number of keys on a lease, and returns it; null for a lease that was removed together with its keys.
+     *
+     * @param otherKeys whether a new key is no {@linkplain #isHealthRecord health record}
+     */
+    @Nullable
+    LeaseState count(long leaseId, int change, boolean otherKeys) {
+        return leases.computeIfPresent(
                 leaseId,
                 (id, lease) -> new LeaseState(
                         id,
@@ -118,6 +134,7 @@ final class LeaseTable {
                         lease.epoch(),
                         lease.keptAlive(),
                         lease.attachedKeys() + change,
+                        !otherKeys && (lease.instance() || lease.attachedKeys() == 0) && lease.attachedKeys() + change > 0,
                         lease.owner()));
     }
 
@@ -157,6 +174,6 @@ final class LeaseTable {
         long deadlineMs = reader.number();
         long epoch = reader.number();
         String namespace = shared(reader.text());
-        return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, owners.read(reader));
+        return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, false, owners.read(reader));
     }
 }

@@ -32,7 +32,9 @@ import dev.store.raft.keyspace.request.TxnRules;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,7 @@ final class Mutation implements TxnEvaluator.Effects {
     private final boolean bounded;
     /** The change in the number of keys on each lease. */
     private final Map<Long, Integer> attached = new TreeMap<>();
+    private final Set<Long> withOtherKeys = new TreeSet<>();
 
     /**
      * The metadata that all changes of a command share.
@@ -227,6 +230,11 @@ final class Mutation implements TxnEvaluator.Effects {
         return attached;
     }
 
+    /** Whether a lease gets a key that is not about the health of an instance. */
+    boolean attachesOtherKeys(long leaseId) {
+        return withOtherKeys.contains(leaseId);
+    }
+
     private void remove(ByteString scopedKey, KeyRecord previous) {
         detach(previous);
         change(scopedKey, null, previous);
@@ -249,6 +257,9 @@ final class Mutation implements TxnEvaluator.Effects {
     private void attach(long leaseId, ByteString scopedKey) {
         LeaseState lease = existingLease(leaseId);
         int count = attached.merge(leaseId, 1, Integer::sum);
+        if (!LeaseTable.isHealthRecord(scopedKey)) {
+            withOtherKeys.add(leaseId);
+        }
         if (lease.attachedKeys() + count > Limits.LEASE_KEYS) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,

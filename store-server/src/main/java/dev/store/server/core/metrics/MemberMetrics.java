@@ -50,8 +50,12 @@ final class MemberMetrics implements MetricsSource {
                 replica.expiryPause().cause() != null);
         metrics.counter(
                 "store_expiry_paused_seconds",
-                "Time for which this member has paused all expiry.",
+                "Time for which this member has held back expiry.",
                 replica.expiryPause().total().toSeconds());
+        metrics.gauge(
+                "store_lease_overdue_seconds",
+                "How far the oldest lease is past its TTL.",
+                replica.leaseOverdue().toMillis() / 1000.0);
         metrics.gauge("store_revision", "Current revision.", info.revision());
     }
 

@@ -166,29 +166,33 @@ final class RemoteMember implements MemberCalls {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        KeepAliveRequest request = KeepAliveRequest.newBuilder()
+        return keepAlive(KeepAliveRequest.newBuilder()
                 .setNamespace(namespace)
                 .addAllLeaseIds(leaseIds)
-                .build();
+                .build());
+    }
+
+    private CompletableFuture<KeepAliveReply> keepAlive(KeepAliveRequest request) {
         return changing(within(timeouts.readTimeout()).keepAlive(request), Function.identity());
     }
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
-        CompletableFuture<Outcome> streamed = keepAlives.trySend(Request.newBuilder()
-                .setKeepAlive(KeepAliveRequest.newBuilder()
-                        .setNamespace(namespace)
-                        .addAllLeaseIds(leaseIds)
-                        .setAsker(ReadIndexRequest.newBuilder()
-                                .setMember(asker.member())
-                                .setTerm(asker.term()))));
+        KeepAliveRequest request = KeepAliveRequest.newBuilder()
+                .setNamespace(namespace)
+                .addAllLeaseIds(leaseIds)
+                .setAsker(ReadIndexRequest.newBuilder()
+                        .setMember(asker.member())
+                        .setTerm(asker.term()))
+                .build();
+        CompletableFuture<Outcome> streamed = keepAlives.trySend(Request.newBuilder().setKeepAlive(request));
         if (streamed == null) {
-            return keepAlive(namespace, leaseIds);
+            return keepAlive(request);
         }
         // An older version knows only the unary method.
         return streamed.thenApply(Outcome::getKeepAlive)
                 .exceptionallyCompose(failure -> GrpcErrors.fromGrpc(failure).code() == ErrorCode.UNIMPLEMENTED
-                        ? keepAlive(namespace, leaseIds)
+                        ? keepAlive(request)
                         : CompletableFuture.failedFuture(failure));
     }
 

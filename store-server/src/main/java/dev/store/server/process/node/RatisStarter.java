@@ -80,7 +80,7 @@ public final class RatisStarter implements ReplicaStarter {
                     records.start(source);
                     return new WatchFeed(hub, new BothListeners(hub, records));
                 },
-                new LeaderLeaseKeeper(System::nanoTime),
+                new LeaderLeaseKeeper(System::nanoTime, settings.limits().leaseExtension()),
                 clock.withZone(ZoneOffset.UTC),
                 fatal,
                 new ReplicaDependencies.Repair(

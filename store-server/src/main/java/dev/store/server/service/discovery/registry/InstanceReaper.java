@@ -127,8 +127,6 @@ public final class InstanceReaper {
                 still.put(outage, timer);
                 if (afterMs > 0
                         && timer.isDue(live, afterMs, holdMs.applyAsLong(live), nowMs)
-                        // The heartbeat that would revive the instance may be waiting.
-                        && replica.expiryPause().cause() == null
                         && inFlight.size() < MAX_IN_FLIGHT
                         && !inFlight.contains(outage)
                         && budget.tryAcquire(
