@@ -140,7 +140,7 @@ public final class StoreServer implements AutoCloseable {
         port = grpc.start();
         http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
         openHttp(routes);
-        lazyHttp.openOnceReady(() -> replica.info().ready(), grpc::connectionsWait, threads.timer());
+        lazyHttp.openOnceReady(() -> replica.info().ready(), grpc.load()::connectionsWait, threads.timer());
         startJobs(grpc.load());
     }
 
@@ -167,13 +167,13 @@ public final class StoreServer implements AutoCloseable {
         parts.add(metrics -> metrics.gauge(
                         "store_client_connections",
                         "Open gRPC and HTTP connections of clients.",
-                        grpc.sockets().size())
+                        grpc.connectionTable().size())
                 .gauge(
                         "store_client_connections_max",
                         "Connections that the settings, the heap and the file limit allow.",
                         Math.min(
                                 settings.client().maxConnections(),
-                                grpc.sockets().capacity())));
+                                grpc.connectionTable().capacity())));
         if (tls != null) {
             parts.add(metrics -> metrics.gauge(
                     "store_certificate_expiry_timestamp_seconds",
@@ -271,7 +271,7 @@ public final class StoreServer implements AutoCloseable {
     public WarmUp warmUp() {
         Endpoint listen = settings.client().listen();
         String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
-        return new WarmUp(context, own, grpc.calls(), grpc::connectionsWait);
+        return new WarmUp(context, own, grpc.calls(), grpc.load()::connectionsWait);
     }
 
     /** The clock by which unused data expires. Tests advance it. */

@@ -3,6 +3,7 @@ package dev.store.server.compat.zookeeper;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.znode.ZnodeAcls;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.admission.WorkClass;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -126,10 +127,10 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         });
     }
 
-    /** Counts the connection as busy, so that it is not closed to make room. Fails if the member is full. */
+    /** Counts the connection as active, so that it is not closed to make room. Fails if the member is full. */
     private void admit(WorkClass work) {
-        shared.sockets().begin(channel, work);
-        channel.closeFuture().addListener(closed -> shared.sockets().end(channel));
+        shared.connectionTable().begin(channel, work, ConnectionTable.Protocol.ZOOKEEPER);
+        channel.closeFuture().addListener(closed -> shared.connectionTable().end(channel));
     }
 
     private SessionKeeper attach(Session session) {

@@ -1,14 +1,14 @@
 package dev.store.server.compat.zookeeper;
 
 import dev.store.api.error.StoreException;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.module.ServerContext;
 
 /** The parts of the adapter that all its connections share. */
 record Shared(
         ServerContext context,
-        Sockets sockets,
+        ConnectionTable connectionTable,
         OpenCalls calls,
         ZnodeTree tree,
         ZnodeStore store,

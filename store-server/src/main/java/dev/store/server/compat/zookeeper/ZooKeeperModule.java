@@ -66,7 +66,7 @@ public final class ZooKeeperModule implements ServerModule {
                     settings.listen().get(),
                     new Shared(
                             context,
-                            ports.grpc().sockets(),
+                            ports.grpc().connectionTable(),
                             ports.grpc().calls(),
                             tree,
                             store,

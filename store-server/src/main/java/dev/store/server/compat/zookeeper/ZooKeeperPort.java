@@ -2,7 +2,7 @@ package dev.store.server.compat.zookeeper;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.memory.SocketBufferAllocator;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.Endpoint;
@@ -57,12 +57,12 @@ final class ZooKeeperPort implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        Sockets sockets = shared.sockets();
-        if (channel.remoteAddress() == null || !sockets.tryOpen()) {
+        ConnectionTable table = shared.connectionTable();
+        if (channel.remoteAddress() == null || !table.tryOpen()) {
             var unused = channel.close();
             return;
         }
-        sockets.track(channel);
+        table.track(channel);
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         ConnectionMemory.Account memory = shared.memory()

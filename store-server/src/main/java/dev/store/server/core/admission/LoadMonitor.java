@@ -8,101 +8,103 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Measures whether the ports of this member keep up with their clients. The leader pauses expiry while they do not. */
+/**
+ * Measures whether the ports of this member keep up with their clients, so that the leader can extend leases (ADR 0038). A <em>delay</em>
+ * affects the clients that use this member, and a <em>backlog</em> only those that are looking for a member.
+ */
 public final class LoadMonitor {
     /** How often to call {@link #check}. */
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
+    /** A shorter wait does no harm. */
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
+
     /** A finding lasts for this many checks, so that the next health report carries it. */
     private static final int HELD_CHECKS = 5;
 
-    /** An event loop delays heartbeats if it has not run a task after this many checks. */
-    private static final int DELAYED_CHECKS = 4;
+    /** A member counts as full for this many checks after a refusal. */
+    private static final int FULL_CHECKS = 40;
 
-    /** A refusal is a problem of the member for this many checks. */
-    private static final int REFUSAL_CHECKS = 40;
-
-    /** A shorter wait of a new connection leaves an instance with the default TTL enough time for its heartbeat. */
-    private static final Duration HARMFUL_WAIT = Duration.ofSeconds(3);
+    private final AdmissionQueue queue;
 
     /** The number of checks since each event loop last ran a probe. */
     private final Map<EventExecutor, AtomicInteger> loops = new ConcurrentHashMap<>();
 
-    private final AtomicBoolean backlog = new AtomicBoolean();
-    private final AtomicBoolean delay = new AtomicBoolean();
+    /** Written only by the checking thread. */
+    private volatile long checks;
 
-    private final AtomicInteger refusalChecksLeft = new AtomicInteger();
+    private volatile long waitedUntilCheck;
+    private volatile long backlogUntilCheck;
+    private volatile long delayUntilCheck;
+    private volatile long fullUntilCheck;
     private volatile String refusal = "";
 
-    // Used only by the checking thread.
-    private long checks;
-    private long backlogUntilCheck;
-    private long delayedUntilCheck;
+    public LoadMonitor(AdmissionQueue queue) {
+        this.queue = queue;
+    }
 
     /** Adds event loops that read heartbeats. */
     public void watch(EventLoopGroup group) {
         group.forEach(loop -> loops.put(loop, new AtomicInteger()));
     }
 
-    /** Records that a heartbeat, or a connection that may carry one, was refused or had to wait. */
+    /** Records that new clients wait, for example because the member is still starting. */
     public void noteBacklog() {
-        backlog.set(true);
+        backlogUntilCheck = checks + HELD_CHECKS;
     }
 
-    /** Records that a request has waited a second for an event loop, outside the loop's own queue. */
+    /** Records that a heartbeat, or a connection that may carry one, was refused or delayed. */
     public void noteDelay() {
-        delay.set(true);
-    }
-
-    /**
-     * Records that a new connection has waited for its event loop. A full member's refusals send registered applications to
-     * new connections, together with their heartbeats. So a long wait on such a member is a delay.
-     */
-    public void noteWaitingConnection(Duration waited) {
-        noteBacklog();
-        if (waited.compareTo(HARMFUL_WAIT) >= 0 && refusalChecksLeft.get() > 0) {
-            noteDelay();
-        }
+        delayUntilCheck = checks + HELD_CHECKS;
     }
 
     /** Records that a call was refused because the member is full. */
     public void noteRefusal(StoreException error) {
         refusal = String.valueOf(error.getMessage());
-        refusalChecksLeft.set(REFUSAL_CHECKS);
+        fullUntilCheck = checks + FULL_CHECKS;
     }
 
     /** The messages for {@code store status}. */
     public List<String> problems() {
-        return refusalChecksLeft.get() == 0 ? List.of() : List.of("refuses clients: " + refusal);
+        return checks < fullUntilCheck ? List.of("refuses clients: " + refusal) : List.of();
     }
 
-    /** Probes the event loops, and returns the current load. */
+    /** Whether clients' connections wait to be served, or have just had to, so that optional work should leave the CPU to them. */
+    public boolean connectionsWait() {
+        return checks < waitedUntilCheck || queue.longestWaitNanos(AdmissionQueue.Kind.CONNECTION) >= 0;
+    }
+
+    /** Probes the event loops and the queue, and returns the current load. */
     public ClientLoad check() {
-        checks++;
-        refusalChecksLeft.updateAndGet(left -> Math.max(0, left - 1));
+        long check = checks + 1;
+        checks = check;
         loops.keySet().removeIf(EventExecutor::isShuttingDown);
         loops.forEach((loop, missed) -> {
             int late = missed.getAndIncrement();
             if (late == 0) {
                 loop.execute(() -> missed.set(0));
-            } else if (late < DELAYED_CHECKS) {
-                noteBacklog();
-            } else {
-                delayedUntilCheck = checks + HELD_CHECKS;
+            } else if (late >= LONG_WAIT.dividedBy(INTERVAL)) {
+                noteDelay();
             }
         });
-        if (delay.getAndSet(false)) {
-            delayedUntilCheck = checks + HELD_CHECKS;
+        long waitNanos = queue.longestWaitNanos(AdmissionQueue.Kind.CONNECTION);
+        if (waitNanos >= INTERVAL.toNanos()) {
+            // Clients reconnect in waves.
+            waitedUntilCheck = check + 2 * HELD_CHECKS;
         }
-        if (backlog.getAndSet(false)) {
-            backlogUntilCheck = checks + HELD_CHECKS;
+        if (waitNanos >= LONG_WAIT.toNanos()) {
+            noteBacklog();
         }
-        if (checks < delayedUntilCheck) {
+        // The heartbeats of this member's own clients need new connections too: over HTTP, and after it has closed or refused one.
+        if (queue.longestWaitNanos(AdmissionQueue.Kind.HTTP_CONNECTION) >= LONG_WAIT.toNanos()
+                || (waitNanos >= LONG_WAIT.toNanos() && check < fullUntilCheck)) {
+            noteDelay();
+        }
+        if (check < delayUntilCheck) {
             return ClientLoad.CLIENT_LOAD_DELAYED;
         }
-        return checks < backlogUntilCheck ? ClientLoad.CLIENT_LOAD_BACKLOG : ClientLoad.CLIENT_LOAD_UNSPECIFIED;
+        return check < backlogUntilCheck ? ClientLoad.CLIENT_LOAD_BACKLOG : ClientLoad.CLIENT_LOAD_UNSPECIFIED;
     }
 }

@@ -2,10 +2,10 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.AdmissionQueue;
 import dev.store.server.core.admission.Lane;
 import dev.store.server.core.admission.LoadMonitor;
-import dev.store.server.core.admission.Pacer;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.transport.ConnectionRegistry;
@@ -20,10 +20,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.inprocess.InProcessSocketAddress;
 import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,18 +34,12 @@ final class CallAdmission implements ServerInterceptor {
     /** The calls of a connection that are entitled to a reserve. */
     private static final AttributeKey<ReserveShare> SHARE = AttributeKey.valueOf("store-reserve-share");
 
-    /** Far fewer than connections, which bring the heartbeats. */
-    private static final int MIN_SUBSCRIPTIONS_PER_TURN = 4;
-
-    private static final int MAX_SUBSCRIPTIONS_PER_TURN = 128;
-
     private final ConnectionRegistry connections;
-    private final ConnectionLimit limit;
-    private final Sockets sockets;
+    private final ConnectionTable table;
+    private final AdmissionQueue queue;
     private final OpenCalls calls;
     private final LoadMonitor load;
     private final Function<MethodDescriptor<?, ?>, WorkClass> classes;
-    private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
 
     /** Keeps one connection from taking a whole reserve. */
     private record ReserveShare(AtomicInteger heartbeats, AtomicInteger other) {
@@ -69,15 +60,15 @@ final class CallAdmission implements ServerInterceptor {
 
     CallAdmission(
             ConnectionRegistry connections,
-            ConnectionLimit limit,
-            Sockets sockets,
+            ConnectionTable table,
+            AdmissionQueue queue,
             OpenCalls calls,
             LoadMonitor load,
             Function<MethodDescriptor<?, ?>, WorkClass> classes) {
         this.classes = classes;
         this.connections = connections;
-        this.limit = limit;
-        this.sockets = sockets;
+        this.queue = queue;
+        this.table = table;
         this.calls = calls;
         this.load = load;
     }
@@ -89,11 +80,11 @@ final class CallAdmission implements ServerInterceptor {
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
                 Channel connection = connections.of(call.getAttributes());
-                sockets.begin(connection, WorkClass.MEMBER);
+                table.begin(connection, WorkClass.MEMBER, ConnectionTable.Protocol.GRPC);
                 Context context = connection == null
                         ? Context.current()
                         : Context.current().withValue(GrpcPort.MEMBER_LOOP, connection.eventLoop());
-                return start(() -> Contexts.interceptCall(context, call, headers, next), () -> sockets.end(connection));
+                return start(() -> Contexts.interceptCall(context, call, headers, next), () -> table.end(connection));
             }
         };
     }
@@ -108,18 +99,14 @@ final class CallAdmission implements ServerInterceptor {
         WorkClass work = classify(call.getMethodDescriptor(), headers, isInProcess(call));
         Runnable release;
         try {
-            limit.admit(call.getAttributes(), work);
             release = acquire(connection, work);
         } catch (StoreException e) {
             load.noteRefusal(e);
-            // A connection that has used up its share is refused for its own behavior, which must not pause expiry.
+            // A connection that has used up its share is refused for its own behavior, which must not extend leases.
             if (work == WorkClass.HEARTBEAT && ReserveShare.of(connection, work).get() < ReserveShare.CALLS) {
-                load.noteBacklog();
+                load.noteDelay();
             }
             throw e;
-        }
-        if (connection != null && work == WorkClass.REGISTRATION) {
-            sockets.reserveForHeartbeats(connection);
         }
         // Unary calls are not paced, so that requests for a lock keep their order.
         boolean paced = work == WorkClass.SUBSCRIPTION
@@ -151,7 +138,7 @@ final class CallAdmission implements ServerInterceptor {
         boolean reserved = share.get() < ReserveShare.CALLS;
         calls.begin(work, reserved);
         try {
-            sockets.begin(connection, work);
+            table.begin(connection, work, ConnectionTable.Protocol.GRPC);
         } catch (StoreException e) {
             calls.end(work, reserved);
             throw e;
@@ -159,20 +146,16 @@ final class CallAdmission implements ServerInterceptor {
         share.incrementAndGet();
         return () -> {
             share.decrementAndGet();
-            sockets.end(connection);
+            table.end(connection);
             calls.end(work, reserved);
         };
     }
 
     private <Q, A> ServerCall.Listener<Q> pace(
             Channel connection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Pacer pacer = pacers.computeIfAbsent(
-                connection.eventLoop(),
-                loop -> new Pacer(loop, MIN_SUBSCRIPTIONS_PER_TURN, MAX_SUBSCRIPTIONS_PER_TURN, () -> false));
-        if (pacer.tryStart()) {
-            return next.startCall(call, headers);
-        }
-        return new WaitingCall<>(call, pacer, connection).enqueue(next, headers);
+        return queue.tryStart(connection.eventLoop(), AdmissionQueue.Kind.SUBSCRIPTION)
+                ? next.startCall(call, headers)
+                : new WaitingCall<>(call).enqueue(queue, connection, next, headers);
     }
 
     /** Starts a call, and runs an action when it has ended. gRPC invokes exactly one of the two callbacks. */

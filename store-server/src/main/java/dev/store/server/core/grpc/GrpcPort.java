@@ -2,8 +2,9 @@ package dev.store.server.core.grpc;
 
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
+import dev.store.server.core.admission.AdmissionQueue;
 import dev.store.server.core.admission.LoadMonitor;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.AuthorizedHandler;
 import dev.store.server.core.auth.Authorizer;
@@ -46,7 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Builds and starts the gRPC server on the client port. Handlers run directly on the event loops, which saves a thread
@@ -103,10 +103,9 @@ public final class GrpcPort {
     private List<ServerInterceptor> tracing = List.of();
     private final CallMetrics metrics = new CallMetrics();
     private final FailureInterceptor failures = new FailureInterceptor(metrics);
-    private final Sockets sockets;
-    private final boolean limitFollowsHeap;
-    private final LoadMonitor load = new LoadMonitor();
-    private BooleanSupplier connectionsWait = () -> false;
+    private final ConnectionTable table;
+    private final AdmissionQueue queue = new AdmissionQueue(System::nanoTime);
+    private final LoadMonitor load = new LoadMonitor(queue);
     private final CallAdmission admission;
     private final ConnectionRegistry open = new ConnectionRegistry();
     private final OpenCalls calls = OpenCalls.ofHeap();
@@ -130,12 +129,9 @@ public final class GrpcPort {
         Endpoint listen = settings.listen();
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         int byHeap = ClientSettings.connectionsOfHeap();
-        sockets = Sockets.withinFileLimit(Math.max(byHeap, settings.maxConnections()));
-        limitFollowsHeap = settings.maxConnections() == byHeap;
-        // With the default limit, idle connections are closed to make room, and must not hold a slot.
-        ConnectionLimit connections =
-                new ConnectionLimit(limitFollowsHeap ? Integer.MAX_VALUE : settings.maxConnections());
-        admission = new CallAdmission(open, connections, sockets, calls, load, this::workClass);
+        int chosen = settings.maxConnections() == byHeap ? 0 : settings.maxConnections();
+        table = new ConnectionTable(Math.max(byHeap, chosen), chosen, ConnectionTable.fileLimit(), load, System::nanoTime);
+        admission = new CallAdmission(open, table, queue, calls, load, this::workClass);
         load.watch(eventLoops);
         responses = new LargeResponseInterceptor(
                 ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
@@ -160,14 +156,12 @@ public final class GrpcPort {
                 .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveTime(permittedMillis(settings.minKeepaliveInterval()), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .addTransportFilter(connections)
                 .addTransportFilter(authorizer.transportFilter());
     }
 
     /** Serves new connections of members first, and those of clients at the pace of the event loops. */
     public GrpcPort enableTriage(NodeThreads threads) {
-        ConnectionTriage triage = new ConnectionTriage(threads, sockets, load, open::handshakesWait);
-        connectionsWait = triage::connectionsWait;
+        ConnectionTriage triage = new ConnectionTriage(threads, table, queue, open::handshakesWait);
         builder.bossEventLoopGroup(threads.acceptLoop())
                 .workerEventLoopGroup(threads.acceptLoop())
                 .channelFactory(() -> open.listener(triage));
@@ -189,9 +183,7 @@ public final class GrpcPort {
     /** Enables TLS, and requires a member certificate for peer calls. Call it before adding peer services. */
     public GrpcPort enableTls(NodeTls tls) {
         open.enableTls(tls);
-        if (limitFollowsHeap) {
-            sockets.allowForTls();
-        }
+        table.allowForTls();
         MemberCertificateCheck members = new MemberCertificateCheck(open::of, tls);
         builder.addTransportFilter(members).addTransportFilter(new ClientCertificateFilter(open::of));
         return checkMembers(members);
@@ -267,13 +259,13 @@ public final class GrpcPort {
     }
 
     /** The client connections of all ports. */
-    public Sockets sockets() {
-        return sockets;
+    public ConnectionTable connectionTable() {
+        return table;
     }
 
-    /** Whether clients' connections wait to be served, as they do after a restart. */
-    public boolean connectionsWait() {
-        return connectionsWait.getAsBoolean();
+    /** The queue of all ports' new connections and subscriptions. */
+    public AdmissionQueue queue() {
+        return queue;
     }
 
     /** The monitor of all ports' load. */

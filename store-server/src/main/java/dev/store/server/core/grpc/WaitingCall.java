@@ -2,8 +2,8 @@ package dev.store.server.core.grpc;
 
 import com.google.common.math.IntMath;
 import dev.store.api.error.GrpcErrors;
+import dev.store.server.core.admission.AdmissionQueue;
 import dev.store.server.core.admission.BufferedCallListener;
-import dev.store.server.core.admission.Pacer;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -11,9 +11,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
+import io.netty.channel.Channel;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A call whose handler starts in a later turn of the event loop. The handler's demand is held back until its listener is in place, because gRPC
@@ -24,35 +24,29 @@ final class WaitingCall<Q, A> extends ForwardingServerCall.SimpleForwardingServe
 
     private final BufferedCallListener<Q> events = new BufferedCallListener<>();
     private final AtomicInteger demand = new AtomicInteger();
-    private final Pacer pacer;
-    private final Object source;
 
-    /** Null once it has run. Used only on the event loop. */
-    private @Nullable Runnable task;
+    /** Used only on the event loop. Until the handler starts, it keeps the headers in memory. */
+    private Runnable leaveQueue = () -> {};
 
-    WaitingCall(ServerCall<Q, A> call, Pacer pacer, Object source) {
+    WaitingCall(ServerCall<Q, A> call) {
         super(call);
-        this.pacer = pacer;
-        this.source = source;
     }
 
     /** Queues the start of the handler, and returns the call's listener. */
-    ServerCall.Listener<Q> enqueue(ServerCallHandler<Q, A> handler, Metadata headers) {
-        task = Context.current().wrap(() -> start(handler, headers));
-        pacer.enqueue(source, task);
+    ServerCall.Listener<Q> enqueue(AdmissionQueue queue, Channel connection, ServerCallHandler<Q, A> handler, Metadata headers) {
+        Runnable start = Context.current().wrap(() -> start(handler, headers));
+        leaveQueue = queue.add(connection.eventLoop(), AdmissionQueue.Kind.SUBSCRIPTION, connection, () -> false, start);
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(events) {
             @Override
             public void onCancel() {
-                if (task != null) {
-                    pacer.cancel(source, task);
-                }
+                leaveQueue.run();
                 super.onCancel();
             }
         };
     }
 
     private void start(ServerCallHandler<Q, A> handler, Metadata headers) {
-        task = null;
+        leaveQueue = () -> {};
         try {
             events.serve(handler.startCall(this, headers));
             int messages = demand.getAndSet(STARTED);

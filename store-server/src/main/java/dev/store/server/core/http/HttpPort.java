@@ -9,7 +9,8 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.store.api.Limits;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.AdmissionQueue;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
@@ -101,7 +102,7 @@ public final class HttpPort {
     public HttpServer start(Endpoint listen) throws IOException {
         HttpServer server = startServer(true);
         Channel listener = server.listener();
-        HttpHandover handover = new HttpHandover(() -> CompletableFuture.completedFuture(listener), this::noteDelay);
+        HttpHandover handover = new HttpHandover(() -> CompletableFuture.completedFuture(listener), queue());
         try {
             return server.behind(HandoverPort.open(listen, tls, handover, listener.eventLoop(), IDLE, this::count));
         } catch (IOException e) {
@@ -153,7 +154,7 @@ public final class HttpPort {
                 // Nothing reads Armeria's metrics, and an empty composite registry discards them. With a shared
                 // registry, a second server would log warnings.
                 .meterRegistry(new CompositeMeterRegistry());
-        Routes routes = new Routes(builder, calls, new RequestAdmission(grpc.sockets(), grpc.load()))
+        Routes routes = new Routes(builder, calls, new RequestAdmission(grpc.connectionTable(), grpc.load()))
                 .addPublic("/health", WorkClass.ADMINISTRATION, health());
         builder.decorator(service -> new OriginFilter(service, hosts, path -> chosen || routes.allowsOwnPages(path)));
         decorators.forEach(builder::decorator);
@@ -174,20 +175,19 @@ public final class HttpPort {
 
     /** Counts a connection that has not been counted, or closes it if there is no room. */
     private void count(Channel connection) {
-        if (Sockets.isTracked(connection)) {
+        if (ConnectionTable.isTracked(connection)) {
             return;
         }
-        if (grpc.sockets().tryOpen()) {
-            grpc.sockets().track(connection);
+        if (grpc.connectionTable().tryOpen()) {
+            grpc.connectionTable().track(connection);
         } else {
-            grpc.load().noteBacklog();
             var unused = connection.close();
         }
     }
 
-    /** Records that a new connection waits long. An HTTP client opens one for each heartbeat that it retries. */
-    void noteDelay() {
-        grpc.load().noteDelay();
+    /** The queue in which new connections wait for the server. */
+    AdmissionQueue queue() {
+        return grpc.queue();
     }
 
     /** Records that connections wait for a server that is still starting. */

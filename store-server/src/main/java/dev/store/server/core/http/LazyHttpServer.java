@@ -37,7 +37,7 @@ public final class LazyHttpServer implements AutoCloseable {
      */
     public LazyHttpServer(HttpPort routes) {
         this.routes = routes;
-        this.handover = new HttpHandover(this::listener, routes::noteDelay);
+        this.handover = new HttpHandover(this::listener, routes.queue());
     }
 
     /**

@@ -4,7 +4,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.admission.LoadMonitor;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.admission.WorkClass;
 import io.netty.channel.Channel;
 import java.util.EnumMap;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class RequestAdmission {
     static final int MAX_IN_FLIGHT = 10_000;
 
-    private final Sockets sockets;
+    private final ConnectionTable table;
     private final LoadMonitor load;
     private final Semaphore shared = new Semaphore(MAX_IN_FLIGHT);
     private final Map<WorkClass, Semaphore> reserves = new EnumMap<>(WorkClass.class);
 
-    RequestAdmission(Sockets sockets, LoadMonitor load) {
-        this.sockets = sockets;
+    RequestAdmission(ConnectionTable table, LoadMonitor load) {
+        this.table = table;
         this.load = load;
         for (WorkClass work : WorkClass.values()) {
             reserves.put(work, new Semaphore(reserve(work)));
@@ -53,7 +53,7 @@ final class RequestAdmission {
         } catch (StoreException e) {
             load.noteRefusal(e);
             if (work == WorkClass.HEARTBEAT) {
-                load.noteBacklog();
+                load.noteDelay();
             }
             throw e;
         }
@@ -70,14 +70,14 @@ final class RequestAdmission {
                     "calls in flight: more than " + MAX_IN_FLIGHT + " (expected: at most " + MAX_IN_FLIGHT + ")");
         }
         try {
-            sockets.beginHttp(connection, work);
+            table.begin(connection, work, ConnectionTable.Protocol.HTTP);
         } catch (StoreException e) {
             room.release();
             throw e;
         }
         return () -> {
             room.release();
-            sockets.end(connection);
+            table.end(connection);
         };
     }
 }

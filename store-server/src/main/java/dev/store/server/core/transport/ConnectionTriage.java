@@ -1,9 +1,8 @@
 package dev.store.server.core.transport;
 
+import dev.store.server.core.admission.AdmissionQueue;
 import dev.store.server.core.admission.Lane;
-import dev.store.server.core.admission.LoadMonitor;
-import dev.store.server.core.admission.Pacer;
-import dev.store.server.core.admission.Sockets;
+import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.concurrent.AcceptLoop;
 import dev.store.server.core.concurrent.NodeThreads;
 import io.netty.channel.Channel;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -43,9 +41,7 @@ public final class ConnectionTriage {
     /** Holds a member's TLS ClientHello. */
     private static final int FIRST_BYTES = 4096;
 
-    private static final int CONNECTIONS_PER_TURN = 32;
-
-    /** Bounds the connections that announce a member, and also the silent ones for which {@link Sockets} has no room. */
+    /** Bounds the connections that announce a member, and also the silent ones for which {@link ConnectionTable} has no room. */
     private static final int MAX_UNCOUNTED = 200;
 
     /** Further commands wait like any client. */
@@ -53,17 +49,20 @@ public final class ConnectionTriage {
 
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration UNCOUNTED_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration LONG_WAIT = Duration.ofMillis(250);
+
+    /** After this wait, a TLS client may have left. */
+    private static final long LONG_WAIT_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** The member closes a connection that has waited this long in the queue. */
+    static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
     /** Clients give a TLS handshake 10 s. After a longer wait than this, the member would pay for one that its client then abandons. */
     private static final Duration LONGEST_TLS_WAIT = Duration.ofSeconds(7);
 
     private final NodeThreads threads;
-    private final Sockets sockets;
-    private final LoadMonitor load;
+    private final ConnectionTable table;
+    private final AdmissionQueue queue;
     private final BooleanSupplier handshakesWait;
-    private final Map<EventLoop, Pacer> pacers = new ConcurrentHashMap<>();
-    private final WaitingConnections waiting = new WaitingConnections(System::nanoTime);
     private final Semaphore members = new Semaphore(MAX_UNCOUNTED);
     private final Semaphore operators = new Semaphore(MAX_OPERATORS);
 
@@ -73,20 +72,15 @@ public final class ConnectionTriage {
     // Used only by the accepting thread.
     private final ByteBuffer buffer = ByteBuffer.allocate(FIRST_BYTES);
 
-    /** The ends of the waits for silent connections that {@link Sockets} has no room for, the oldest first. */
+    /** The ends of the waits for silent connections that {@link ConnectionTable} has no room for, the oldest first. */
     private final Set<Runnable> uncountedSilent = new LinkedHashSet<>();
 
     /** @param handshakesWait whether the TLS threads have a backlog */
-    public ConnectionTriage(NodeThreads threads, Sockets sockets, LoadMonitor load, BooleanSupplier handshakesWait) {
+    public ConnectionTriage(NodeThreads threads, ConnectionTable table, AdmissionQueue queue, BooleanSupplier handshakesWait) {
         this.threads = threads;
-        this.sockets = sockets;
-        this.load = load;
+        this.table = table;
+        this.queue = queue;
         this.handshakesWait = handshakesWait;
-    }
-
-    /** Whether clients' connections wait to be served, or have just had to. Connections that have sent nothing do not count. */
-    public boolean connectionsWait() {
-        return waiting.any();
     }
 
     /** Creates a listening channel for an {@link AcceptLoop}. It passes each connection to {@code prepare} at once, and to {@code serving} when it is admitted. */
@@ -136,11 +130,8 @@ public final class ConnectionTriage {
 
         @Override
         public void arrived(IoEventLoop acceptor) {
-            counted = sockets.tryOpen();
+            counted = table.tryOpen();
             pending.add(this);
-            if (!counted) {
-                load.noteBacklog();
-            }
             if (trySort()) {
                 return;
             }
@@ -191,33 +182,33 @@ public final class ConnectionTriage {
                 EventLoop loop = loops(lane).next();
                 loop.execute(() -> serve(loop, first));
             } else if (count > 0 && counted) {
-                EventLoop loop = threads.eventLoops().next();
-                long sinceNanos = System.nanoTime();
-                waiting.enter();
-                loop.execute(() -> pacers.computeIfAbsent(
-                                loop,
-                                key -> new Pacer(loop, CONNECTIONS_PER_TURN, 2 * CONNECTIONS_PER_TURN, handshakesWait))
-                        .enqueue(this, () -> admit(loop, first, sinceNanos)));
+                enqueue(threads.eventLoops().next(), first);
             } else {
                 drop();
             }
             return true;
         }
 
-        private void admit(EventLoop loop, byte[] first, long sinceNanos) {
-            long waitedNanos = System.nanoTime() - sinceNanos;
-            waiting.leave(waitedNanos >= LONG_WAIT.toNanos());
-            if (waitedNanos < LONG_WAIT.toNanos()) {
-                serve(loop, first);
-                return;
-            }
-            load.noteWaitingConnection(Duration.ofNanos(waitedNanos));
+        private void enqueue(EventLoop loop, byte[] first) {
+            long sinceNanos = System.nanoTime();
+            boolean tls = Lane.isTls(first);
+            var timeout = loop.schedule(this::drop, (tls ? LONGEST_TLS_WAIT : LONGEST_WAIT).toMillis(), TimeUnit.MILLISECONDS);
+            Runnable leave = queue.add(loop, AdmissionQueue.Kind.CONNECTION, this, handshakesWait, () -> {
+                timeout.cancel(false);
+                if (tls && System.nanoTime() - sinceNanos >= LONG_WAIT_NANOS) {
+                    serveUnlessGone(loop, first);
+                } else {
+                    serve(loop, first);
+                }
+            });
+            timeout.addListener(over -> leave.run());
+        }
+
+        /** A TLS client that gives up may send an alert before it closes the connection. */
+        private void serveUnlessGone(EventLoop loop, byte[] first) {
             ByteBuffer all = ByteBuffer.allocate(first.length + FIRST_BYTES).put(first);
-            // A TLS client that gives up may send an alert first. Only in plain text can a complete request precede the
-            // end of input.
             int count = receive(all);
-            boolean ended = (count > 0 ? receive(all) : count) < 0;
-            if (Lane.isTls(first) && (ended || waitedNanos > LONGEST_TLS_WAIT.toNanos())) {
+            if ((count > 0 ? receive(all) : count) < 0) {
                 drop();
             } else {
                 serve(loop, Arrays.copyOf(all.array(), all.position()));
@@ -240,7 +231,7 @@ public final class ConnectionTriage {
             serving.accept(this);
             loop.register(this).addListener(registered -> {
                 if (Lane.of(this) == Lane.CLIENT) {
-                    sockets.track(this);
+                    table.track(this);
                 } else {
                     uncount();
                     closeFuture().addListener(closed -> slots(Lane.of(this)).release());
@@ -263,7 +254,7 @@ public final class ConnectionTriage {
 
         private void uncount() {
             if (counted) {
-                sockets.abandon();
+                table.abandon();
             }
         }
     }

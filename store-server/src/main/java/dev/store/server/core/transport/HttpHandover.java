@@ -1,5 +1,6 @@
 package dev.store.server.core.transport;
 
+import dev.store.server.core.admission.AdmissionQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,7 +10,9 @@ import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,18 +26,23 @@ public final class HttpHandover {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandover.class);
     private static final AttributeKey<Boolean> HANDED_OVER = AttributeKey.valueOf("store-handed-over");
 
+    /** More new connections at a time would keep the server's event loop from serving heartbeats on open ones. */
+    static final int MAX_IN_TRANSIT = 16;
+
     private final Supplier<CompletableFuture<Channel>> listener;
-    private final HandoverQueue queue;
+    private final AdmissionQueue queue;
+
+    /** The connections that have left the queue, and whose first bytes the server has not taken yet. */
+    private final Set<Channel> inTransit = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a hand-over.
      *
      * @param listener supplies the HTTP server's listening channel; called for each connection, and not before the
      *     first
-     * @param onDelay called for each connection that waits long for the running server
      */
-    public HttpHandover(Supplier<CompletableFuture<Channel>> listener, Runnable onDelay) {
-        this.queue = new HandoverQueue(onDelay, System::nanoTime);
+    public HttpHandover(Supplier<CompletableFuture<Channel>> listener, AdmissionQueue queue) {
+        this.queue = queue;
         this.listener = listener;
     }
 
@@ -53,15 +61,14 @@ public final class HttpHandover {
      */
     void take(Channel caller, ByteBuf first) {
         caller.attr(HANDED_OVER).set(true);
-        InputBuffer input = new InputBuffer(first);
+        InputBuffer input = new InputBuffer(first, () -> inTransit.remove(caller));
         caller.pipeline().addLast(input);
         caller.closeFuture().addListener(closed -> dropHandlersIfUnregistered(caller));
         var unused = listener.get()
                 .whenCompleteAsync(
                         (server, failure) -> {
                             if (failure == null && caller.isActive()) {
-                                input.leaveQueue = queue.enter(
-                                        caller, () -> caller.deregister().addListener(left -> offer(caller, server)));
+                                enqueue(caller, () -> caller.deregister().addListener(left -> offer(caller, server)));
                             } else {
                                 if (failure != null) {
                                     LOG.warn("cannot serve HTTP on the client port: {}", failure.toString());
@@ -70,6 +77,23 @@ public final class HttpHandover {
                             }
                         },
                         caller.eventLoop());
+    }
+
+    /** The connection waits on the loop that accepted it, where it costs almost nothing if its client gives up. */
+    void enqueue(Channel caller, Runnable start) {
+        AbandonedRequestFilter filter = new AbandonedRequestFilter();
+        caller.pipeline().addFirst(filter);
+        Runnable leave = queue.add(caller.eventLoop(), AdmissionQueue.Kind.HTTP_CONNECTION, caller, () -> inTransit.size() >= MAX_IN_TRANSIT, () -> {
+            if (caller.isActive()) {
+                inTransit.add(caller);
+                caller.pipeline().remove(filter);
+                start.run();
+            }
+        });
+        caller.closeFuture().addListener(closed -> {
+            leave.run();
+            inTransit.remove(caller);
+        });
     }
 
     private static void offer(Channel caller, Channel server) {
@@ -109,9 +133,10 @@ public final class HttpHandover {
      */
     private static final class InputBuffer extends ChannelInboundHandlerAdapter {
         private final Queue<Object> parts = new ArrayDeque<>();
-        private Runnable leaveQueue = () -> {};
+        private final Runnable passedOn;
 
-        InputBuffer(ByteBuf first) {
+        InputBuffer(ByteBuf first, Runnable passedOn) {
+            this.passedOn = passedOn;
             parts.add(first);
         }
 
@@ -146,7 +171,7 @@ public final class HttpHandover {
         public void handlerRemoved(ChannelHandlerContext context) {
             parts.forEach(ReferenceCountUtil::release);
             parts.clear();
-            leaveQueue.run();
+            passedOn.run();
         }
 
         @Override

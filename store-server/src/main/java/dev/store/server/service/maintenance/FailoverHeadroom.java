@@ -39,9 +39,9 @@ final class FailoverHeadroom {
     LocalLoadResponse local() {
         MemoryUse calls = port.calls().memory();
         return LocalLoadResponse.newBuilder()
-                .setConnections(port.sockets().size())
+                .setConnections(port.connectionTable().size())
                 .setMaxConnections(Math.min(
-                        port.sockets().capacity(), context.settings().client().maxConnections()))
+                        port.connectionTable().capacity(), context.settings().client().maxConnections()))
                 .setCallBytes(calls.heldBytes())
                 .setMaxCallBytes(calls.maxBytes())
                 .build();

@@ -90,7 +90,7 @@ class AdmissionTest {
             assertThat(members.at(listen.toString()).status().get().getName()).isEqualTo("n1");
 
             assertThat(Stream.generate(port.load()::check).limit(5))
-                    .endsWith(ClientLoad.CLIENT_LOAD_BACKLOG, ClientLoad.CLIENT_LOAD_DELAYED);
+                    .endsWith(ClientLoad.CLIENT_LOAD_UNSPECIFIED, ClientLoad.CLIENT_LOAD_DELAYED);
             released.complete(true);
             TestCluster.await("the end of the delay", () -> port.load().check() == ClientLoad.CLIENT_LOAD_UNSPECIFIED);
         } finally {
@@ -123,14 +123,14 @@ class AdmissionTest {
         Server server = port.start();
         threads.eventLoops().forEach(loop -> loop.execute(released::join));
         try (Socket client = new Socket(listen.host(), listen.port())) {
-            TestCluster.await("the connection", () -> port.sockets().size() == 1);
-            assertThat(port.connectionsWait()).isFalse();
+            TestCluster.await("the connection", () -> port.connectionTable().size() == 1);
+            assertThat(port.load().connectionsWait()).isFalse();
 
             client.getOutputStream().write('P');
-            TestCluster.await("the wait", port::connectionsWait);
+            TestCluster.await("the wait", port.load()::connectionsWait);
 
             released.complete(true);
-            TestCluster.await("the end of the wait", () -> !port.connectionsWait());
+            TestCluster.await("the end of the wait", () -> !port.load().connectionsWait());
         } finally {
             released.complete(true);
             server.shutdownNow();

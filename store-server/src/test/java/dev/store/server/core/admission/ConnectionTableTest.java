@@ -3,6 +3,7 @@ package dev.store.server.core.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.core.admission.ConnectionTable.Protocol;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,59 +14,60 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits on connections. */
-class SocketsTest {
+class ConnectionTableTest {
     private long nanos;
-    private final Sockets sockets = new Sockets(10, 100_000, () -> nanos);
+    private final LoadMonitor load = new LoadMonitor(new AdmissionQueue(() -> nanos));
+    private final ConnectionTable table = new ConnectionTable(10, 0, 100_000, load, () -> nanos);
 
     private EmbeddedChannel connect() {
-        assertThat(sockets.tryOpen()).isTrue();
+        assertThat(table.tryOpen()).isTrue();
         EmbeddedChannel connection = new EmbeddedChannel();
-        sockets.track(connection);
+        table.track(connection);
         return connection;
     }
 
     @Test
     void aFullMemberAdmitsHeartbeatsAndAdministrationAndClosesOnlyIdleConnections() {
         for (int i = 0; i < 10; i++) {
-            sockets.begin(connect(), WorkClass.SUBSCRIPTION);
+            table.begin(connect(), WorkClass.SUBSCRIPTION, Protocol.GRPC);
         }
         EmbeddedChannel surplus = connect();
-        assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE))
+        assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC))
                 .hasMessageContaining("connections in use: 10");
-        sockets.begin(connect(), WorkClass.HEARTBEAT);
+        table.begin(connect(), WorkClass.HEARTBEAT, Protocol.GRPC);
         EmbeddedChannel silent = connect();
         surplus.runPendingTasks();
         assertThat(surplus.isOpen()).isFalse();
-        assertThat(sockets.tryOpen())
+        assertThat(table.tryOpen())
                 .as("a new connection has time for its first call")
                 .isFalse();
 
         nanos += 1_000_000_000L;
-        sockets.begin(connect(), WorkClass.ADMINISTRATION);
+        table.begin(connect(), WorkClass.ADMINISTRATION, Protocol.GRPC);
 
         silent.runPendingTasks();
         assertThat(silent.isOpen()).isFalse();
-        assertThat(sockets.size()).isEqualTo(12);
+        assertThat(table.size()).isEqualTo(12);
     }
 
     @Test
     void theFileLimitLowersTheCapacity() {
-        assertThat(new Sockets(13_000, 20_000, () -> 0).capacity()).isEqualTo(13_000);
-        assertThat(new Sockets(13_000, 1_024, () -> 0).capacity()).isBetween(400, 512);
+        assertThat(new ConnectionTable(13_000, 0, 20_000, load, () -> 0).capacity()).isEqualTo(13_000);
+        assertThat(new ConnectionTable(13_000, 0, 1_024, load, () -> 0).capacity()).isBetween(400, 512);
     }
 
     @Test
     void heartbeatsOverTheReserveTakeTurns() {
         for (int i = 0; i < 11; i++) {
-            sockets.begin(connect(), WorkClass.HEARTBEAT);
+            table.begin(connect(), WorkClass.HEARTBEAT, Protocol.GRPC);
         }
         EmbeddedChannel overflow = connect();
-        sockets.begin(overflow, WorkClass.HEARTBEAT);
-        assertThatThrownBy(() -> sockets.begin(overflow, WorkClass.SUBSCRIPTION))
+        table.begin(overflow, WorkClass.HEARTBEAT, Protocol.GRPC);
+        assertThatThrownBy(() -> table.begin(overflow, WorkClass.SUBSCRIPTION, Protocol.GRPC))
                 .hasMessageContaining("connections in use");
 
         nanos += 1_000_000_000L;
-        sockets.begin(connect(), WorkClass.HEARTBEAT);
+        table.begin(connect(), WorkClass.HEARTBEAT, Protocol.GRPC);
 
         overflow.runPendingTasks();
         assertThat(overflow.isOpen()).isFalse();
@@ -76,14 +78,14 @@ class SocketsTest {
         List<EmbeddedChannel> queries = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             queries.add(connect());
-            sockets.beginHttp(queries.get(i), WorkClass.CHANGE);
-            sockets.begin(connect(), WorkClass.SUBSCRIPTION);
+            table.begin(queries.get(i), WorkClass.CHANGE, Protocol.HTTP);
+            table.begin(connect(), WorkClass.SUBSCRIPTION, Protocol.GRPC);
         }
-        assertThatThrownBy(() -> sockets.begin(connect(), WorkClass.CHANGE)).hasMessageContaining("in use: 20");
+        assertThatThrownBy(() -> table.begin(connect(), WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 20");
 
-        queries.forEach(sockets::end);
+        queries.forEach(table::end);
 
-        assertThat(sockets.capacity()).isEqualTo(10);
+        assertThat(table.capacity()).isEqualTo(10);
     }
 
     @Test
@@ -91,18 +93,16 @@ class SocketsTest {
         List<EmbeddedChannel> registered =
                 Stream.generate(this::connect).limit(10).toList();
         for (EmbeddedChannel connection : registered) {
-            sockets.begin(connection, WorkClass.CHANGE);
-            sockets.reserveForHeartbeats(connection);
-            sockets.end(connection);
+            table.begin(connection, WorkClass.REGISTRATION, Protocol.GRPC);
+            table.end(connection);
         }
         EmbeddedChannel surplus = connect();
-        assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE)).hasMessageContaining("in use: 10");
+        assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 10");
 
         registered.get(0).finish();
-        sockets.begin(surplus, WorkClass.CHANGE);
-        registered.get(1).advanceTimeBy(10, TimeUnit.SECONDS);
-        registered.get(1).runPendingTasks();
-        sockets.begin(connect(), WorkClass.CHANGE);
+        table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC);
+        nanos += TimeUnit.SECONDS.toNanos(10);
+        table.begin(connect(), WorkClass.CHANGE, Protocol.GRPC);
     }
 
     @ParameterizedTest
@@ -112,41 +112,36 @@ class SocketsTest {
                 Stream.generate(this::connect).limit(10).toList();
         if (!reconnected) {
             for (EmbeddedChannel connection : registered) {
-                sockets.begin(connection, WorkClass.CHANGE);
-                sockets.reserveForHeartbeats(connection);
-                sockets.end(connection);
+                table.begin(connection, WorkClass.REGISTRATION, Protocol.GRPC);
+                table.end(connection);
             }
         }
         EmbeddedChannel surplus = connect();
         for (int stream = 0; stream < 2; stream++) {
-            for (EmbeddedChannel connection : registered) {
-                sockets.begin(connection, WorkClass.HEARTBEAT);
-                connection.advanceTimeBy(10, TimeUnit.SECONDS);
-                connection.runPendingTasks();
-                sockets.end(connection);
-            }
-            assertThatThrownBy(() -> sockets.begin(surplus, WorkClass.CHANGE)).hasMessageContaining("in use: 10");
+            registered.forEach(connection -> table.begin(connection, WorkClass.HEARTBEAT, Protocol.GRPC));
+            nanos += TimeUnit.SECONDS.toNanos(10);
+            registered.forEach(table::end);
+            assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 10");
         }
 
         registered.get(0).finish();
-        sockets.begin(surplus, WorkClass.CHANGE);
-        registered.get(1).advanceTimeBy(10, TimeUnit.SECONDS);
-        registered.get(1).runPendingTasks();
-        sockets.begin(connect(), WorkClass.CHANGE);
+        table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC);
+        nanos += TimeUnit.SECONDS.toNanos(10);
+        table.begin(connect(), WorkClass.CHANGE, Protocol.GRPC);
     }
 
     @Test
     void anApplicationWithoutRoomKeepsItsConnectionBetweenTwoHeartbeatStreams() {
         for (int i = 0; i < 11; i++) {
-            sockets.begin(connect(), WorkClass.ADMINISTRATION);
+            table.begin(connect(), WorkClass.ADMINISTRATION, Protocol.GRPC);
         }
         EmbeddedChannel application = connect();
-        sockets.begin(application, WorkClass.HEARTBEAT);
-        sockets.end(application);
+        table.begin(application, WorkClass.HEARTBEAT, Protocol.GRPC);
+        table.end(application);
 
         nanos += 2_000_000_000L;
-        assertThat(sockets.tryOpen()).isFalse();
+        assertThat(table.tryOpen()).isFalse();
         nanos += 1_000_000_000L;
-        assertThat(sockets.tryOpen()).isTrue();
+        assertThat(table.tryOpen()).isTrue();
     }
 }
