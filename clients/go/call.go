@@ -28,7 +28,7 @@ type caller struct {
 	*Client
 	total      time.Duration
 	perAttempt time.Duration
-	patience   func() time.Duration // Limits the wait for one member after an outage. Without it, the call does not wait.
+	maxWait    func() time.Duration // Limits the wait for one member after an outage. Without it, the call does not wait.
 	mutates    bool
 	atMostOnce bool // The request may lack an operation id, so it is not repeated after an unknown outcome.
 }
@@ -52,8 +52,8 @@ func (c *Client) callsWithin(ttl time.Duration) caller {
 }
 
 // renewals returns the caller for renewals and heartbeats, which does not depend on the client's timeout.
-func (c *Client) renewals(ttl time.Duration, patience func() time.Duration) caller {
-	calls := caller{Client: c, total: min(ttl, 30*time.Second), patience: patience}
+func (c *Client) renewals(ttl time.Duration, maxWait func() time.Duration) caller {
+	calls := caller{Client: c, total: min(ttl, 30*time.Second), maxWait: maxWait}
 	calls.perAttempt = calls.total
 	if len(c.members.all) > 1 {
 		calls.perAttempt = max(calls.total/9, minAttemptTimeout)
@@ -155,10 +155,10 @@ func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
 
 // outageWait returns how much longer the call waits for the member after an outage.
 func (c caller) outageWait(m *member) time.Duration {
-	if c.patience == nil {
+	if c.maxWait == nil {
 		return 0
 	}
-	return c.members.outage.remaining(m, c.patience())
+	return c.members.outage.remaining(m, c.maxWait())
 }
 
 // try runs one attempt, whose timeout is at least wait, and records what its failure says about the member.

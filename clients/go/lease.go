@@ -160,7 +160,7 @@ func (l *Lease) keepAlive() {
 		if !c.sleep(l.ctx, max(time.Until(due), backoff(failures, time.Second))) {
 			return
 		}
-		expires, err := l.renew(l.ctx, c.renewals(l.ttl, l.patience))
+		expires, err := l.renew(l.ctx, c.renewals(l.ttl, l.maxWait))
 		switch {
 		case l.Err() != nil:
 			return
@@ -180,8 +180,8 @@ func (l *Lease) keepAlive() {
 	}
 }
 
-// patience is half of the time that the lease has left. It expires here even if a new leader has restarted its TTL.
-func (l *Lease) patience() time.Duration { return time.Until(l.expiry()) / 2 }
+// maxWait is half of the time that the lease has left. It expires here even if a new leader has restarted its TTL.
+func (l *Lease) maxWait() time.Duration { return time.Until(l.expiry()) / 2 }
 
 // renew renews the lease once, and returns its new expiry.
 func (l *Lease) renew(ctx context.Context, calls caller) (expires time.Time, err error) {

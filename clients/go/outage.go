@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// longestOutageWait limits every wait after an outage, and so is the patience of streams.
+// longestOutageWait limits every wait after an outage, and so is the maxWait of streams.
 const longestOutageWait = 20 * time.Second
 
 // outage detects that all members are unreachable, and makes the client wait for the first one that takes a connection
 // again. A restarted cluster is busy with reconnects, and leaving the member would add one. The member may also hang,
-// so each caller limits the wait with its patience, which counts from the start of the wait.
+// so each caller limits the wait with a maximum, which counts from the start of the wait.
 type outage struct {
 	mu          sync.Mutex
 	unreachable map[*member]bool // Since the last attempt that had another result.
@@ -51,11 +51,11 @@ func (o *outage) endWait(m *member) {
 }
 
 // remaining returns how much longer a caller waits for m, or 0 if it does not.
-func (o *outage) remaining(m *member, patience time.Duration) time.Duration {
+func (o *outage) remaining(m *member, maxWait time.Duration) time.Duration {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.awaited != m {
 		return 0
 	}
-	return max(0, min(patience, longestOutageWait)-time.Since(o.since))
+	return max(0, min(maxWait, longestOutageWait)-time.Since(o.since))
 }

@@ -132,7 +132,7 @@ func (r *Registration) heartbeat() error {
 	}
 	c := r.client
 	request := &pb.HeartbeatRequest{Namespace: c.namespace, Refs: []*pb.InstanceRef{r.ref}}
-	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl, r.patience)).Heartbeat(r.ctx, request)
+	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl, r.maxWait)).Heartbeat(r.ctx, request)
 	if err != nil || len(reply.Outcomes) != 1 {
 		return err
 	}
@@ -148,9 +148,9 @@ func (r *Registration) heartbeat() error {
 	return nil
 }
 
-// patience leaves the last third of the TTL, which a new leader restarts, for the other members. The client may notice
+// maxWait leaves the last third of the TTL, which a new leader restarts, for the other members. The client may notice
 // a second late that the cluster is back.
-func (r *Registration) patience() time.Duration { return r.ttl*2/3 - time.Second }
+func (r *Registration) maxWait() time.Duration { return r.ttl*2/3 - time.Second }
 
 // register sends the registration. It does so again if Drain was called meanwhile, whose update it may have overwritten.
 func (r *Registration) register(ctx context.Context) error {

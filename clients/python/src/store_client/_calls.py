@@ -34,7 +34,7 @@ def backoff(failures: int, longest: float) -> float:
     return min(longest, 0.025 * (1 << min(failures, 10))) * jitter.uniform(0.5, 1)
 
 
-def _no_patience() -> float:
+def _no_wait() -> float:
     return 0
 
 
@@ -82,7 +82,7 @@ class Calls:
         self.written_revision = 0
 
     def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
-        retry = _Retry(self, method, request, timeout, DAY, _no_patience)
+        retry = _Retry(self, method, request, timeout, DAY, _no_wait)
         try:
             while True:
                 try:
@@ -101,10 +101,10 @@ class Calls:
         request: Any,
         timeout: float | None = None,
         attempt_limit: float = DAY,
-        patience: Callable[[], float] = _no_patience,
+        max_wait: Callable[[], float] = _no_wait,
     ) -> R:
-        """With `patience`, the call waits for one member after an outage (see Members), even beyond its timeout."""
-        retry = _Retry(self, method, request, timeout, attempt_limit, patience)
+        """With `max_wait`, the call waits for one member after an outage (see Members), even beyond its timeout."""
+        retry = _Retry(self, method, request, timeout, attempt_limit, max_wait)
         try:
             while True:
                 try:
@@ -157,7 +157,7 @@ class _Retry:
         request: Any,
         timeout: float | None,
         limit: float,
-        patience: Callable[[], float],
+        max_wait: Callable[[], float],
     ) -> None:
         if timeout is None:
             timeout = calls.settings.timeout
@@ -168,7 +168,7 @@ class _Retry:
         self._calls = calls
         self._method = method
         self._request = request
-        self._patience = patience
+        self._max_wait = max_wait
         self._deadline = time.monotonic() + timeout
         self._attempt_seconds = calls.attempt_seconds(timeout, limit)
 
@@ -181,7 +181,7 @@ class _Retry:
         payload = encode(self._request)
         connection = self._connection = calls.members.pick()
         now = time.monotonic()
-        wait = calls.members.wait_seconds(connection, self._patience())
+        wait = calls.members.wait_seconds(connection, self._max_wait())
         self._waiting = wait > 0
         seconds = max(wait, min(self._attempt_seconds, self._deadline - now))
         self._pinging = write and connection is not self._pinged and now - connection.responded_at > _FRESH_SECONDS
@@ -208,7 +208,7 @@ class _Retry:
         self._failures += 1
         self._pinged = None
         if self._connection:
-            self._calls.members.failed(self._connection, error, self._patience())
+            self._calls.members.failed(self._connection, error, self._max_wait())
             self._maybe_applied |= self._method.write and not self._pinging and error.code in UNKNOWN
         if error.code != "DEADLINE_EXCEEDED" and not (self._cause and "refused" in error.message):
             self._cause = error

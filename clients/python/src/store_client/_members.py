@@ -12,7 +12,7 @@ from ._settings import Settings
 _PING_SECONDS = 2.0
 _AVOID_HUNG_SECONDS = 5.0
 _AVOID_UNREACHABLE_SECONDS = 1.0
-# The limit of every wait after an outage, and so the patience of streams.
+# The limit of every wait after an outage, and the only one for streams.
 LONGEST_WAIT_SECONDS = 20.0
 # The errors of a member that is still starting.
 _STARTING = {"NO_LEADER", "NOT_READY", "REVISION_NOT_REACHED"}
@@ -23,7 +23,7 @@ class Members:
 
     After an outage, in which all members were unreachable, the client waits for the first member that it reaches. A
     restarted cluster is busy with reconnects, and leaving would add one. The member may also hang, so each caller
-    limits the wait with its `patience`, in seconds from the start of the wait.
+    limits the wait with its `max_wait`, in seconds from the start of the wait.
     """
 
     def __init__(self, settings: Settings) -> None:
@@ -55,18 +55,18 @@ class Members:
                     self._awaited = connection, time.monotonic()
             return connection
 
-    def wait_seconds(self, connection: Connection, patience: float) -> float:
+    def wait_seconds(self, connection: Connection, max_wait: float) -> float:
         """How much longer a caller waits for this connection after an outage; 0 if it does not."""
         awaited, since = self._awaited
-        remaining = since + min(patience, LONGEST_WAIT_SECONDS) - time.monotonic()
+        remaining = since + min(max_wait, LONGEST_WAIT_SECONDS) - time.monotonic()
         return max(0, remaining) if connection is awaited else 0
 
-    def failed(self, connection: Connection, error: StoreError, patience: float) -> None:
+    def failed(self, connection: Connection, error: StoreError, max_wait: float) -> None:
         """Records a failure, and moves to the next member if that may help."""
         if error.code not in RETRYABLE or error.code == "QUOTA_RATE":
             return
         with self.process.lock:
-            if error.code in _STARTING and self.wait_seconds(connection, patience):
+            if error.code in _STARTING and self.wait_seconds(connection, max_wait):
                 return
             if connection is self._awaited[0]:
                 self._awaited = None, -math.inf

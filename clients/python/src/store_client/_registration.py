@@ -107,13 +107,13 @@ class Registrar(Resource):
     async def _heartbeat(self) -> None:
         if self._registered:
             request = pb.HeartbeatRequest(namespace=self.namespace, refs=[self._ref])
-            response = await self.session.call(_HEARTBEAT, request, 3 * self._attempt, self._attempt, self._patience)
+            response = await self.session.call(_HEARTBEAT, request, 3 * self._attempt, self._attempt, self._max_wait)
             # An instance that another process has replaced is left alone, until that process has gone too.
             if response.outcomes[0] != pb.HEARTBEAT_OUTCOME_UNKNOWN:
                 return
         await self._register(None)
 
-    def _patience(self) -> float:
+    def _max_wait(self) -> float:
         """After an outage, the new leader has restarted the TTL. Its last third is left for the other members."""
         return self._ttl * 2 / 3 - 1  # The client may notice a second late that the cluster is back.
 

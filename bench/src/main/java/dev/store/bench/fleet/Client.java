@@ -107,9 +107,9 @@ final class Client implements Call.Factory {
         return current;
     }
 
-    /** How much longer a caller with this patience waits for the current member after an outage; 0 if it does not. */
-    long outageWaitNanos(long patienceNanos) {
-        return outage.remainingNanos(current, patienceNanos, System.nanoTime());
+    /** How much longer a caller with this limit waits for the current member after an outage; 0 if it does not. */
+    long outageWaitNanos(long maxWaitNanos) {
+        return outage.remainingNanos(current, maxWaitNanos, System.nanoTime());
     }
 
     private Member next(Member member) {

@@ -118,7 +118,7 @@ final class StoreRegistrar extends Registrar {
     }
 
     private long outageWaitNanos() {
-        return client.outageWaitNanos(Outage.heartbeatPatienceNanos(profile.ttl()));
+        return client.outageWaitNanos(Outage.heartbeatWaitNanos(profile.ttl()));
     }
 
     @Override

@@ -205,9 +205,9 @@ public final class Calls {
         return streamAt(endpoint, method, listener);
     }
 
-    /** How much longer a caller with this patience waits for the preferred member after an {@link Outage}; 0 if it does not. */
-    public long outageWaitNanos(long patienceNanos) {
-        return scope.context.endpoints().outageWaitNanos(patienceNanos);
+    /** How much longer a caller with this limit waits for the preferred member after an {@link Outage}; 0 if it does not. */
+    public long outageWaitNanos(long maxWaitNanos) {
+        return scope.context.endpoints().outageWaitNanos(maxWaitNanos);
     }
 
     /** Whether the client has an established connection to the member at this address. */

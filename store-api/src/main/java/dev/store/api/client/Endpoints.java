@@ -110,9 +110,9 @@ final class Endpoints {
         return !member.failedSinceChosen() && !member.avoided(now) && !tried.contains(member);
     }
 
-    /** How much longer a caller with this patience waits for the preferred member after an {@link Outage}; 0 if it does not. */
-    long outageWaitNanos(long patienceNanos) {
-        return outage.remainingNanos(preferred, patienceNanos, System.nanoTime());
+    /** How much longer a caller with this limit waits for the preferred member after an {@link Outage}; 0 if it does not. */
+    long outageWaitNanos(long maxWaitNanos) {
+        return outage.remainingNanos(preferred, maxWaitNanos, System.nanoTime());
     }
 
     private synchronized Endpoint failOver(Collection<Endpoint> tried, long now) {

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>A cluster that has restarted is busy with the reconnects of all its clients. A client that left a slow member would add a
- * connection to an equally slow one. A client cannot tell a busy member from a hung one, so each caller limits the wait with its
- * <em>patience</em>, which counts from the start of the wait. Only another outage starts another wait.
+ * connection to an equally slow one. A client cannot tell a busy member from a hung one, so each caller limits the wait with a
+ * maximum, which counts from the start of the wait. Only another outage starts another wait.
  *
  * @param <M> the type that identifies a member
  */
 @Internal
 public final class Outage<M> {
-    /** The limit of every wait, and so the patience of watches and subscriptions. */
+    /** The limit of every wait, and the only one for watches and subscriptions. */
     public static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** The longest backoff of heartbeats. The client may notice this late that the cluster is back. */
@@ -34,8 +34,8 @@ public final class Outage<M> {
     /** Changes only under this object's lock. */
     private volatile @Nullable Wait<M> current;
 
-    /** The patience of heartbeats. The new leader has restarted the TTL, and its last third is left for the other members. */
-    public static long heartbeatPatienceNanos(Duration ttl) {
+    /** The maximum wait of heartbeats. The new leader has restarted the TTL, and its last third is left for the other members. */
+    public static long heartbeatWaitNanos(Duration ttl) {
         return ttl.toNanos() / 3 * 2 - NOTICE_NANOS;
     }
 
@@ -50,11 +50,11 @@ public final class Outage<M> {
     }
 
     /** How much longer a caller waits for this member; 0 if the client does not wait for it. */
-    public long remainingNanos(M member, long patienceNanos, long nowNanos) {
+    public long remainingNanos(M member, long maxWaitNanos, long nowNanos) {
         Wait<M> wait = current;
         return wait == null || !wait.member.equals(member)
                 ? 0
-                : Math.max(0, Math.min(patienceNanos, LONGEST_WAIT_NANOS) - (nowNanos - wait.sinceNanos));
+                : Math.max(0, Math.min(maxWaitNanos, LONGEST_WAIT_NANOS) - (nowNanos - wait.sinceNanos));
     }
 
     /** Records a response. The wait continues, because a member serves subscriptions before it has a leader. */

@@ -249,7 +249,7 @@ final class HeartbeatSender {
 
     @GuardedBy("lock")
     private long outageWaitNanos() {
-        return calls.outageWaitNanos(Outage.heartbeatPatienceNanos(Duration.ofMillis(shortestTtlMs())));
+        return calls.outageWaitNanos(Outage.heartbeatWaitNanos(Duration.ofMillis(shortestTtlMs())));
     }
 
     @GuardedBy("lock")

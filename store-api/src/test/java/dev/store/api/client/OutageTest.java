@@ -32,7 +32,7 @@ class OutageTest {
     }
 
     @Test
-    void thePatienceCountsFromTheStartOfTheWaitAndIsBounded() {
+    void theLimitCountsFromTheStartOfTheWaitAndIsBounded() {
         refuse("a", "b", "c");
         outage.startsWait("a", ALL, 100);
 
@@ -73,7 +73,7 @@ class OutageTest {
 
     @Test
     void heartbeatsLeaveAThirdOfTheTtlAndASecond() {
-        assertThat(Duration.ofNanos(Outage.heartbeatPatienceNanos(Duration.ofSeconds(15))))
+        assertThat(Duration.ofNanos(Outage.heartbeatWaitNanos(Duration.ofSeconds(15))))
                 .hasSeconds(9);
     }
 }
