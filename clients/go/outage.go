@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// longestOutageWait limits every wait after an outage, and so is the maxWait of streams.
+// longestOutageWait limits every wait after an outage, and is the only limit for streams.
 const longestOutageWait = 20 * time.Second
 
 // outage detects that all members are unreachable, and makes the client wait for the first one that takes a connection
