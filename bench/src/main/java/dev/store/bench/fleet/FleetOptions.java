@@ -14,8 +14,9 @@ public final class FleetOptions {
     private static final int MAX_APPLICATIONS = 1_000_000;
     private static final int MAX_SECONDS = 600;
 
-    /** The parts of a run, in their order. Every run has the first. */
+    /** The parts of a run, in their order. Every run has the start. */
     enum Phase {
+        CONNECTIONS,
         START,
         STEADY,
         CONFIGURATION,
@@ -46,7 +47,7 @@ public final class FleetOptions {
             split = ",",
             defaultValue = "start,steady,configuration,deployment,failover,restart",
             paramLabel = "NAME",
-            description = "Phases to run. Every run has the start.")
+            description = "Phases to run. Every run has the start. The phase connections runs only if it is named.")
     List<Phase> phases = List.of();
 
     @Option(names = "--rounds", description = "Number of repetitions. The order of the systems alternates.")

@@ -76,6 +76,12 @@ final class FleetRun implements AutoCloseable {
         generator.run(() -> generator.maxExtraConnections = spareFiles * 3 / 4);
         publish(deadline());
         Await.sleep(Duration.ofSeconds(options.warmUp));
+        if (options.phases.contains(Phase.CONNECTIONS)) {
+            for (Row row : List.of(Row.COLD_CONNECTION, Row.WARM_CONNECTION)) {
+                put(row, ConnectionCost.measureMillis(cluster, generator, options.timeout));
+                Await.sleep(PAUSE);
+            }
+        }
         long idleBytes = residentBytes();
         boolean allUp = start(size);
         if (!allUp) {

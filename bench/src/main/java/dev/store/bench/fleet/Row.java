@@ -5,6 +5,8 @@ import java.util.Locale;
 
 /** The rows of the result table, in order. */
 enum Row {
+    COLD_CONNECTION("CPU time for each of the first 1,000 connections, ms", Kind.COST),
+    WARM_CONNECTION("CPU time for each of the next 1,000 connections, ms", Kind.COST),
     ADMITTED("applications that came up", Kind.COUNT),
     START_TIME("all are up, s", Kind.COST),
     START_CPU("start: CPU time of all nodes, s", Kind.GROWING),

@@ -181,6 +181,7 @@ class ApplicationIT {
                     .containsEntry(Row.OVERLOAD_ADMITTED, 25.0)
                     .containsEntry(Row.RESTART_CONNECTIONS, 1.0)
                     .containsKeys(
+                            Row.WARM_CONNECTION,
                             Row.STEADY_CPU,
                             Row.CONFIGURATION_TIME,
                             Row.DEPLOYMENT_TIME,

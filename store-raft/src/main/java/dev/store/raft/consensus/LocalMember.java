@@ -133,7 +133,11 @@ final class LocalMember implements MemberCalls {
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(MemberTerm asker, String namespace, List<Long> leaseIds) {
         boolean own = asker.member().equals(voters.ownTerm().member());
-        return renew(RaftIds.name(asker.member()), namespace, leaseIds, own ? readIndex::confirmLeadership : () -> readIndex.readIndex(asker));
+        return renew(
+                RaftIds.name(asker.member()),
+                namespace,
+                leaseIds,
+                own ? readIndex::confirmLeadership : () -> readIndex.readIndex(asker));
     }
 
     private CompletableFuture<KeepAliveReply> renew(

@@ -28,7 +28,7 @@ final class ExpiryRule {
     /** A new leader needs this long to learn of the members' trouble, which may have extended a lease under the previous leader. */
     static final Duration SHORTEST_INHERITED = Duration.ofSeconds(5);
 
-    /** An owner that has changed its member may be behind a load balancer, until it has used one member this many times more. */
+    /** An owner that has had to move may move again, or be behind a load balancer, until it has used one member this many times more. */
     static final int SETTLED_AFTER_RENEWALS = 10;
 
     /** A leader that has not called {@link #observe} for this long is stalled, and reads no keepalives either. */
@@ -70,10 +70,12 @@ final class ExpiryRule {
         private long dueNanos;
         private long troubleAtStartNanos;
 
-        /** The member that the owner depends on; null until this leader has had a renewal. */
+        /** The member that the owner depends on; null if it is not known, and no loss restarts the TTL. */
         private @Nullable Member source;
 
+        /** The member of the last renewal; null until the first one after the grant. */
         private @Nullable Member lastUsed;
+
         private int renewalsUntilSettled;
 
         /** The deadline without an extension. */
@@ -133,14 +135,20 @@ final class ExpiryRule {
 
     /** Starts the TTL of a new lease. */
     Timer granted(LeaseState lease) {
-        return start(MILLISECONDS.toNanos(lease.ttlMs()));
+        Timer timer = start(MILLISECONDS.toNanos(lease.ttlMs()));
+        // A long lease that was never renewed may be a mere timer, which the loss of a member must not restart.
+        timer.source = lease.isRestartedByElection() ? anyMember : null;
+        return timer;
     }
 
     /** Starts the TTL of a lease under a new leader. A lease that is not kept alive has only its remaining time. */
     Timer inherited(LeaseState lease, long leaseTimeMs) {
-        return lease.isRestartedByElection()
-                ? granted(lease)
-                : start(Math.max(SHORTEST_INHERITED.toNanos(), MILLISECONDS.toNanos(lease.deadlineMs() - leaseTimeMs)));
+        long leftMs = lease.isRestartedByElection()
+                ? lease.ttlMs()
+                : Math.max(SHORTEST_INHERITED.toMillis(), lease.deadlineMs() - leaseTimeMs);
+        Timer timer = start(MILLISECONDS.toNanos(leftMs));
+        timer.lastUsed = anyMember;
+        return timer;
     }
 
     private Timer start(long leftNanos) {
@@ -154,7 +162,7 @@ final class ExpiryRule {
     /** @param through the member that received the keepalive; empty if it is not known */
     void renewed(Timer timer, LeaseState lease, long atNanos, String through) {
         Member member = through.isEmpty() ? anyMember : members.computeIfAbsent(through, name -> new Member());
-        boolean moved = timer.lastUsed != null && timer.lastUsed != member && timer.lastUsed.lostNanos == NEVER;
+        boolean moved = timer.lastUsed != null && timer.lastUsed != member;
         timer.renewalsUntilSettled = moved ? SETTLED_AFTER_RENEWALS : Math.max(0, timer.renewalsUntilSettled - 1);
         timer.lastUsed = member;
         timer.source = timer.renewalsUntilSettled > 0 ? anyMember : member;

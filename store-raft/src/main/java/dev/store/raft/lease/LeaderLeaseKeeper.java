@@ -307,7 +307,9 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
 
     /** The replicated deadline is later than the rule's if one log entry revoked the lease and granted it again. */
     private long deadlineNanos(TimedLease lease) {
-        return Math.max(rule.deadlineNanos(lease.timer, lease.state()), toNanos(lease.state().deadlineMs()));
+        return Math.max(
+                rule.deadlineNanos(lease.timer, lease.state()),
+                toNanos(lease.state().deadlineMs()));
     }
 
     private long nextTurn(TimedLease lease, long now) {

@@ -152,10 +152,16 @@ class LeaseFencesTest {
                 () -> {});
 
         observed.applyAll(Commands.grant(7, 5_000), Commands.grant(8, 5_000));
-        observed.apply(Commands.put("heartbeat", "", 7).toBuilder().setArea(Area.AREA_RECORDS).build());
+        observed.apply(Commands.put("heartbeat", "", 7).toBuilder()
+                .setArea(Area.AREA_RECORDS)
+                .build());
         observed.apply(Commands.put("heartbeat", "", 8));
-        assertThat(new TestKeyspace(store).keyspace.leases()).extracting(LeaseState::instance).containsExactly(true, false);
-        observed.apply(Commands.put("lock", "", 7).toBuilder().setArea(Area.AREA_RECORDS).build());
+        assertThat(new TestKeyspace(store).keyspace.leases())
+                .extracting(LeaseState::instance)
+                .containsExactly(true, false);
+        observed.apply(Commands.put("lock", "", 7).toBuilder()
+                .setArea(Area.AREA_RECORDS)
+                .build());
 
         assertThat(reported).containsExactly(false, false, true, false);
         assertThat(new TestKeyspace(store).keyspace.leases()).noneMatch(LeaseState::instance);

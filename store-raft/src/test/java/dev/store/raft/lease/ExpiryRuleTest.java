@@ -66,7 +66,7 @@ class ExpiryRuleTest {
         pass(TTL_MS, CALM);
 
         assertThat(expiredAtMs)
-                .as("connected; left a slow member; behind a load balancer; not heard since the election")
+                .as("connected; left a slow member; behind a load balancer; not heard yet")
                 .containsEntry(1L, TTL_MS)
                 .containsEntry(3L, TTL_MS + 21_000)
                 .containsEntry(5L, TTL_MS + 21_000)
@@ -95,6 +95,16 @@ class ExpiryRuleTest {
     }
 
     @Test
+    void anOwnerThatHasReturnedOnceAfterAnElectionMayStillHaveToConnect() {
+        keeper.lead(1, 0, List.of(lease(1, TTL_MS, 0, true)));
+        renew("a", 1);
+        pass(30_000, C_HAS_BACKLOG);
+        pass(TTL_MS, CALM);
+
+        assertThat(expiredAtMs).containsEntry(1L, TTL_MS + 30_000);
+    }
+
+    @Test
     void aStallOfTheLeaderCountsAsOneSecond() {
         lead(1);
         renew("b", 1);
@@ -108,7 +118,7 @@ class ExpiryRuleTest {
 
     @Test
     void theLossOfAMemberRestartsTheTtlsOfItsLeasesOnce() {
-        lead(3);
+        lead(5);
         renew("b", 1);
         renew("a", 3);
         pass(4_000, CALM);
@@ -118,7 +128,7 @@ class ExpiryRuleTest {
             pass(3_000, CALM);
         }
 
-        assertThat(expiredAtMs).containsEntry(1L, 4_000 + TTL_MS).containsEntry(3L, TTL_MS);
+        assertThat(expiredAtMs).containsEntry(1L, 4_000 + TTL_MS).containsEntry(3L, TTL_MS).containsEntry(5L, 4_000 + TTL_MS);
     }
 
     @Test
@@ -183,13 +193,10 @@ class ExpiryRuleTest {
                 .isBetween(TTL_MS, TTL_MS + (id % 2 == 1 ? MAX_EXTENSION_MS : TTL_MS)));
     }
 
+    /** Starts a term, and grants leases in it. */
     private void lead(int leases) {
-        keeper.lead(
-                1,
-                0,
-                LongStream.rangeClosed(1, leases)
-                        .mapToObj(id -> lease(id, TTL_MS, 0, true))
-                        .toList());
+        keeper.lead(1, 0, List.of());
+        LongStream.rangeClosed(1, leases).forEach(id -> keeper.changed(lease(id, TTL_MS, 0, true)));
     }
 
     /** Leases with odd ids belong to instances. */

@@ -280,7 +280,8 @@ class LeaderLeaseKeeperTest {
         grant(1, 5_000);
 
         assertThat(keeper.complete(keeper.begin("a", "other", List.of(1L)))).containsExactly(0L);
-        assertThat(keeper.complete(keeper.begin("a", "default", List.of(9L, 1L)))).containsExactly(0L, 5_000L);
+        assertThat(keeper.complete(keeper.begin("a", "default", List.of(9L, 1L))))
+                .containsExactly(0L, 5_000L);
     }
 
     @Test

@@ -19,7 +19,12 @@ import java.time.Duration;
  * @param leaseExtension the maximum time that Store's own trouble adds to the TTL of a lease
  */
 public record LimitsSettings(
-        long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue, Duration leaseExtension) {
+        long requestBytes,
+        int watchesPerStream,
+        int watchesPerMember,
+        int readThreads,
+        int readQueue,
+        Duration leaseExtension) {
 
     static final SettingsSection SECTION = new SettingsSection("limits");
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
@@ -55,7 +60,8 @@ public record LimitsSettings(
                     + " instance is also extended by at most its own TTL.");
 
     /** The released form without {@code leaseExtension}, which gets its default. */
-    public LimitsSettings(long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
+    public LimitsSettings(
+            long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
         this(requestBytes, watchesPerStream, watchesPerMember, readThreads, readQueue, Duration.ofMinutes(2));
     }
 
@@ -65,6 +71,7 @@ public record LimitsSettings(
                 values.get(WATCHES_PER_STREAM),
                 values.get(WATCHES_PER_MEMBER),
                 values.get(READ_THREADS),
-                values.get(READ_QUEUE), values.get(LEASE_EXTENSION));
+                values.get(READ_QUEUE),
+                values.get(LEASE_EXTENSION));
     }
 }

@@ -6,6 +6,7 @@ import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.ClientLoad;
 import dev.store.raft.v1.HealthReport;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +45,7 @@ public final class HeartbeatTrouble {
     private volatile ExpiryPause pause = ExpiryPause.NONE;
     private volatile @Nullable String problem;
     private volatile HealthReport previous = HealthReport.getDefaultInstance();
-    private Set<String> present = Set.of();
+    private Set<String> previousReporters = Set.of();
     private int pausedChecks;
 
     HeartbeatTrouble(LeaseKeeper leases) {
@@ -87,17 +88,18 @@ public final class HeartbeatTrouble {
         if (!isUnder(previous, own.getTerm(), own.getLeader())) {
             leaderSinceCheck = check;
         }
+        // A member that shuts down refuses calls while it still sends reports. One before version 0.3.0 sends none.
+        Set<String> reporters = others.stream().map(HealthReport::getMember).collect(Collectors.toSet());
+        Set<String> lost = new HashSet<>(previousReporters);
+        lost.removeAll(reporters);
+        previous.getRoundTripMsMap().keySet().stream().filter(id -> !own.containsRoundTripMs(id)).forEach(lost::add);
+        lost.forEach(id -> leases.memberLost(RaftIds.name(id)));
+        previousReporters = reporters;
         previous = own;
-        // A member that shuts down refuses calls for several seconds while it still sends reports.
-        Set<String> reachable = others.stream()
-                .map(HealthReport::getMember)
-                .filter(own::containsRoundTripMs)
-                .collect(Collectors.toSet());
-        present.stream().filter(id -> !reachable.contains(id)).forEach(id -> leases.memberLost(RaftIds.name(id)));
-        present = reachable;
         Map<String, ClientLoad> troubled = new TreeMap<>();
         Stream.concat(Stream.of(own), others.stream())
-                .filter(report -> report.getTerm() == own.getTerm() && report.getClientLoad() != ClientLoad.CLIENT_LOAD_UNSPECIFIED)
+                .filter(report -> report.getTerm() == own.getTerm()
+                        && report.getClientLoad() != ClientLoad.CLIENT_LOAD_UNSPECIFIED)
                 .forEach(report -> troubled.put(RaftIds.name(report.getMember()), report.getClientLoad()));
         trouble = troubled;
         apply();

@@ -113,7 +113,8 @@ final class LeaseTable {
             return false;
         }
         ByteString key = ScopedKey.key(scopedKey);
-        return !key.isEmpty() && (key.byteAt(0) == RecordKind.HEARTBEAT.letter() || key.byteAt(0) == RecordKind.CHECK.letter());
+        return !key.isEmpty()
+                && (key.byteAt(0) == RecordKind.HEARTBEAT.letter() || key.byteAt(0) == RecordKind.CHECK.letter());
     }
 
     /**
@@ -134,7 +135,9 @@ final class LeaseTable {
                         lease.epoch(),
                         lease.keptAlive(),
                         lease.attachedKeys() + change,
-                        !otherKeys && (lease.instance() || lease.attachedKeys() == 0) && lease.attachedKeys() + change > 0,
+                        !otherKeys
+                                && (lease.instance() || lease.attachedKeys() == 0)
+                                && lease.attachedKeys() + change > 0,
                         lease.owner()));
     }
 
@@ -174,6 +177,7 @@ final class LeaseTable {
         long deadlineMs = reader.number();
         long epoch = reader.number();
         String namespace = shared(reader.text());
-        return new LeaseState(id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, false, owners.read(reader));
+        return new LeaseState(
+                id, namespace, ttlMs, grantedAtMs, deadlineMs, epoch, keptAlive, 0, false, owners.read(reader));
     }
 }

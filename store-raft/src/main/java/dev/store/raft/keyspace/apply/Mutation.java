@@ -52,6 +52,7 @@ final class Mutation implements TxnEvaluator.Effects {
     private final boolean bounded;
     /** The change in the number of keys on each lease. */
     private final Map<Long, Integer> attached = new TreeMap<>();
+
     private final Set<Long> withOtherKeys = new TreeSet<>();
 
     /**

@@ -49,7 +49,8 @@ public final class AdmissionQueue {
     private record Place(EventLoop loop, Kind kind) {}
 
     /** Sources take turns, so that one with thousands of tasks delays no other: each task of a source is in a later round. */
-    private record Task(long round, long number, long sinceNanos, Object source, BooleanSupplier blocked, Runnable start) {}
+    private record Task(
+            long round, long number, long sinceNanos, Object source, BooleanSupplier blocked, Runnable start) {}
 
     private final LongSupplier nanoClock;
     private final Map<Place, Line> lines = new ConcurrentHashMap<>();

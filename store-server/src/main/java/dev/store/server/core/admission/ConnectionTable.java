@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +152,11 @@ public final class ConnectionTable {
 
     /** The number of open client connections. */
     public synchronized int size() {
-        return arriving + holdingRoom() + in(State.NEW).size() + in(State.IDLE).size() + in(State.OVERFLOW).size();
+        return arriving
+                + holdingRoom()
+                + in(State.NEW).size()
+                + in(State.IDLE).size()
+                + in(State.OVERFLOW).size();
     }
 
     /** Counts a new connection, or returns false if it must be closed. Afterwards call either {@link #track} or {@link #abandon}. */
@@ -159,6 +165,9 @@ public final class ConnectionTable {
         // Two for one, so that the number falls back to the capacity.
         for (int i = 0; i < 2 && size() >= capacity(); i++) {
             nextToEvict().ifPresent(entry -> {
+                if (entry.application) {
+                    load.noteDelay();
+                }
                 move(entry, State.CLOSING);
                 evict(entry.connection, in(State.CLOSING).size() < maxClosing / 4 ? CLOSE_MILLIS : 0);
             });
@@ -175,11 +184,12 @@ public final class ConnectionTable {
         // With the reserve used up, a client that has had its response makes room at once.
         boolean full = size() >= capacity() + reserve;
         long idleNanos = full ? 0 : MIN_IDLE_NANOS;
-        return oldest(State.NEW, MIN_IDLE_NANOS)
-                .or(() -> in(State.IDLE).stream()
-                        .limit(full ? reserve : 1)
-                        .filter(entry -> hadTime(entry, entry.application ? RETRY_NANOS : idleNanos))
-                        .findFirst())
+        Stream<Entry> idle = in(State.IDLE).stream()
+                .limit(full ? reserve : 1)
+                .filter(entry -> hadTime(entry, entry.application ? RETRY_NANOS : idleNanos))
+                .limit(1);
+        return Stream.concat(idle, oldest(State.NEW, MIN_IDLE_NANOS).stream())
+                .min(Comparator.comparingLong(entry -> entry.sinceNanos))
                 .or(() -> oldest(State.OVERFLOW, MIN_IDLE_NANOS).filter(entry -> full));
     }
 
@@ -255,7 +265,8 @@ public final class ConnectionTable {
             case RESERVED -> move(entry, State.ACTIVE);
             case ACTIVE, CLOSING, UNCOUNTED -> {}
         }
-        entry.application |= protocol == Protocol.GRPC && (work == WorkClass.HEARTBEAT || work == WorkClass.REGISTRATION);
+        entry.application |=
+                protocol == Protocol.GRPC && (work == WorkClass.HEARTBEAT || work == WorkClass.REGISTRATION);
         entry.calls++;
     }
 
@@ -286,7 +297,8 @@ public final class ConnectionTable {
             if (entry.state == State.NEW) {
                 move(entry, State.IDLE);
             }
-            throw refusal("connections in use: " + capacity() + " (expected: fewer on this member, or a larger heap and file limit)");
+            throw refusal("connections in use: " + capacity()
+                    + " (expected: fewer on this member, or a larger heap and file limit)");
         }
     }
 
@@ -340,7 +352,9 @@ public final class ConnectionTable {
     /** The connection that entered a state first, if that was long enough ago. */
     private Optional<Entry> oldest(State state, long nanos) {
         Set<Entry> entries = in(state);
-        return entries.isEmpty() ? Optional.empty() : Optional.of(entries.iterator().next()).filter(entry -> hadTime(entry, nanos));
+        return entries.isEmpty()
+                ? Optional.empty()
+                : Optional.of(entries.iterator().next()).filter(entry -> hadTime(entry, nanos));
     }
 
     private boolean hadTime(Entry entry, long nanos) {

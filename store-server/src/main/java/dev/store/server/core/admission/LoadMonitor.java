@@ -97,7 +97,8 @@ public final class LoadMonitor {
         if (waitNanos >= LONG_WAIT.toNanos()) {
             noteBacklog();
         }
-        // The heartbeats of this member's own clients need new connections too: over HTTP, and after it has closed or refused one.
+        // The heartbeats of this member's own clients need new connections too: over HTTP, and after it has closed or
+        // refused one.
         if (queue.longestWaitNanos(AdmissionQueue.Kind.HTTP_CONNECTION) >= LONG_WAIT.toNanos()
                 || (waitNanos >= LONG_WAIT.toNanos() && check < fullUntilCheck)) {
             noteDelay();

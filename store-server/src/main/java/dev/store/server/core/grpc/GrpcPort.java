@@ -3,8 +3,8 @@ package dev.store.server.core.grpc;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.admission.AdmissionQueue;
-import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.admission.ConnectionTable;
+import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.AuthorizedHandler;
 import dev.store.server.core.auth.Authorizer;
@@ -130,7 +130,8 @@ public final class GrpcPort {
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         int byHeap = ClientSettings.connectionsOfHeap();
         int chosen = settings.maxConnections() == byHeap ? 0 : settings.maxConnections();
-        table = new ConnectionTable(Math.max(byHeap, chosen), chosen, ConnectionTable.fileLimit(), load, System::nanoTime);
+        table = new ConnectionTable(
+                Math.max(byHeap, chosen), chosen, ConnectionTable.fileLimit(), load, System::nanoTime);
         admission = new CallAdmission(open, table, queue, calls, load, this::workClass);
         load.watch(eventLoops);
         responses = new LargeResponseInterceptor(

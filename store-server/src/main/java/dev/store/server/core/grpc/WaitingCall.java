@@ -33,9 +33,11 @@ final class WaitingCall<Q, A> extends ForwardingServerCall.SimpleForwardingServe
     }
 
     /** Queues the start of the handler, and returns the call's listener. */
-    ServerCall.Listener<Q> enqueue(AdmissionQueue queue, Channel connection, ServerCallHandler<Q, A> handler, Metadata headers) {
+    ServerCall.Listener<Q> enqueue(
+            AdmissionQueue queue, Channel connection, ServerCallHandler<Q, A> handler, Metadata headers) {
         Runnable start = Context.current().wrap(() -> start(handler, headers));
-        leaveQueue = queue.add(connection.eventLoop(), AdmissionQueue.Kind.SUBSCRIPTION, connection, () -> false, start);
+        leaveQueue =
+                queue.add(connection.eventLoop(), AdmissionQueue.Kind.SUBSCRIPTION, connection, () -> false, start);
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(events) {
             @Override
             public void onCancel() {

@@ -181,11 +181,11 @@ final class RemoteMember implements MemberCalls {
         KeepAliveRequest request = KeepAliveRequest.newBuilder()
                 .setNamespace(namespace)
                 .addAllLeaseIds(leaseIds)
-                .setAsker(ReadIndexRequest.newBuilder()
-                        .setMember(asker.member())
-                        .setTerm(asker.term()))
+                .setAsker(
+                        ReadIndexRequest.newBuilder().setMember(asker.member()).setTerm(asker.term()))
                 .build();
-        CompletableFuture<Outcome> streamed = keepAlives.trySend(Request.newBuilder().setKeepAlive(request));
+        CompletableFuture<Outcome> streamed =
+                keepAlives.trySend(Request.newBuilder().setKeepAlive(request));
         if (streamed == null) {
             return keepAlive(request);
         }

@@ -1,8 +1,8 @@
 package dev.store.server.core.transport;
 
 import dev.store.server.core.admission.AdmissionQueue;
-import dev.store.server.core.admission.Lane;
 import dev.store.server.core.admission.ConnectionTable;
+import dev.store.server.core.admission.Lane;
 import dev.store.server.core.concurrent.AcceptLoop;
 import dev.store.server.core.concurrent.NodeThreads;
 import io.netty.channel.Channel;
@@ -76,7 +76,8 @@ public final class ConnectionTriage {
     private final Set<Runnable> uncountedSilent = new LinkedHashSet<>();
 
     /** @param handshakesWait whether the TLS threads have a backlog */
-    public ConnectionTriage(NodeThreads threads, ConnectionTable table, AdmissionQueue queue, BooleanSupplier handshakesWait) {
+    public ConnectionTriage(
+            NodeThreads threads, ConnectionTable table, AdmissionQueue queue, BooleanSupplier handshakesWait) {
         this.threads = threads;
         this.table = table;
         this.queue = queue;
@@ -192,7 +193,8 @@ public final class ConnectionTriage {
         private void enqueue(EventLoop loop, byte[] first) {
             long sinceNanos = System.nanoTime();
             boolean tls = Lane.isTls(first);
-            var timeout = loop.schedule(this::drop, (tls ? LONGEST_TLS_WAIT : LONGEST_WAIT).toMillis(), TimeUnit.MILLISECONDS);
+            var timeout = loop.schedule(
+                    this::drop, (tls ? LONGEST_TLS_WAIT : LONGEST_WAIT).toMillis(), TimeUnit.MILLISECONDS);
             Runnable leave = queue.add(loop, AdmissionQueue.Kind.CONNECTION, this, handshakesWait, () -> {
                 timeout.cancel(false);
                 if (tls && System.nanoTime() - sinceNanos >= LONG_WAIT_NANOS) {

@@ -83,13 +83,18 @@ public final class HttpHandover {
     void enqueue(Channel caller, Runnable start) {
         AbandonedRequestFilter filter = new AbandonedRequestFilter();
         caller.pipeline().addFirst(filter);
-        Runnable leave = queue.add(caller.eventLoop(), AdmissionQueue.Kind.HTTP_CONNECTION, caller, () -> inTransit.size() >= MAX_IN_TRANSIT, () -> {
-            if (caller.isActive()) {
-                inTransit.add(caller);
-                caller.pipeline().remove(filter);
-                start.run();
-            }
-        });
+        Runnable leave = queue.add(
+                caller.eventLoop(),
+                AdmissionQueue.Kind.HTTP_CONNECTION,
+                caller,
+                () -> inTransit.size() >= MAX_IN_TRANSIT,
+                () -> {
+                    if (caller.isActive()) {
+                        inTransit.add(caller);
+                        caller.pipeline().remove(filter);
+                        start.run();
+                    }
+                });
         caller.closeFuture().addListener(closed -> {
             leave.run();
             inTransit.remove(caller);

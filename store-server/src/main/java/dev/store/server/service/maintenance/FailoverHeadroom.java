@@ -41,7 +41,8 @@ final class FailoverHeadroom {
         return LocalLoadResponse.newBuilder()
                 .setConnections(port.connectionTable().size())
                 .setMaxConnections(Math.min(
-                        port.connectionTable().capacity(), context.settings().client().maxConnections()))
+                        port.connectionTable().capacity(),
+                        context.settings().client().maxConnections()))
                 .setCallBytes(calls.heldBytes())
                 .setMaxCallBytes(calls.maxBytes())
                 .build();

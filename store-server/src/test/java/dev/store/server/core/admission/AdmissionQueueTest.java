@@ -20,7 +20,8 @@ class AdmissionQueueTest {
     @Test
     void sourcesTakeTurnsAndACanceledTaskNeverRuns() {
         channel.freezeTime();
-        assertThat(Stream.generate(() -> queue.tryStart(loop, Kind.SUBSCRIPTION)).limit(5))
+        assertThat(Stream.generate(() -> queue.tryStart(loop, Kind.SUBSCRIPTION))
+                        .limit(5))
                 .containsExactly(true, true, true, true, false);
         List.of("a1", "a2", "a3", "b1").forEach(this::subscribe);
         subscribe("canceled").run();

@@ -52,8 +52,10 @@ class ConnectionTableTest {
 
     @Test
     void theFileLimitLowersTheCapacity() {
-        assertThat(new ConnectionTable(13_000, 0, 20_000, load, () -> 0).capacity()).isEqualTo(13_000);
-        assertThat(new ConnectionTable(13_000, 0, 1_024, load, () -> 0).capacity()).isBetween(400, 512);
+        assertThat(new ConnectionTable(13_000, 0, 20_000, load, () -> 0).capacity())
+                .isEqualTo(13_000);
+        assertThat(new ConnectionTable(13_000, 0, 1_024, load, () -> 0).capacity())
+                .isBetween(400, 512);
     }
 
     @Test
@@ -81,7 +83,8 @@ class ConnectionTableTest {
             table.begin(queries.get(i), WorkClass.CHANGE, Protocol.HTTP);
             table.begin(connect(), WorkClass.SUBSCRIPTION, Protocol.GRPC);
         }
-        assertThatThrownBy(() -> table.begin(connect(), WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 20");
+        assertThatThrownBy(() -> table.begin(connect(), WorkClass.CHANGE, Protocol.GRPC))
+                .hasMessageContaining("in use: 20");
 
         queries.forEach(table::end);
 
@@ -97,7 +100,8 @@ class ConnectionTableTest {
             table.end(connection);
         }
         EmbeddedChannel surplus = connect();
-        assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 10");
+        assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC))
+                .hasMessageContaining("in use: 10");
 
         registered.get(0).finish();
         table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC);
@@ -121,7 +125,8 @@ class ConnectionTableTest {
             registered.forEach(connection -> table.begin(connection, WorkClass.HEARTBEAT, Protocol.GRPC));
             nanos += TimeUnit.SECONDS.toNanos(10);
             registered.forEach(table::end);
-            assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC)).hasMessageContaining("in use: 10");
+            assertThatThrownBy(() -> table.begin(surplus, WorkClass.CHANGE, Protocol.GRPC))
+                    .hasMessageContaining("in use: 10");
         }
 
         registered.get(0).finish();
@@ -143,5 +148,21 @@ class ConnectionTableTest {
         assertThat(table.tryOpen()).isFalse();
         nanos += 1_000_000_000L;
         assertThat(table.tryOpen()).isTrue();
+    }
+
+    @Test
+    void aConnectionThatHasBeenIdleLongerIsClosedBeforeOneInItsHandshake() {
+        List<EmbeddedChannel> idle = Stream.generate(this::connect).limit(9).toList();
+        idle.forEach(connection -> table.begin(connection, WorkClass.CHANGE, Protocol.GRPC));
+        idle.forEach(table::end);
+        nanos += TimeUnit.SECONDS.toNanos(5);
+        EmbeddedChannel slow = connect();
+        nanos += TimeUnit.SECONDS.toNanos(5);
+
+        connect();
+
+        slow.runPendingTasks();
+        idle.get(0).runPendingTasks();
+        assertThat(List.of(idle.get(0).isOpen(), slow.isOpen())).containsExactly(false, true);
     }
 }

@@ -155,7 +155,9 @@ class OverloadSimulationTest {
     }
 
     private List<Client> fleet(int size) {
-        return IntStream.range(0, size).mapToObj(i -> cluster.add(i, TTL_MS, true)).toList();
+        return IntStream.range(0, size)
+                .mapToObj(i -> cluster.add(i, TTL_MS, true))
+                .toList();
     }
 
     private Client holder(int member) {
@@ -167,7 +169,9 @@ class OverloadSimulationTest {
     }
 
     private void assertHealthy(List<Client> fleet) {
-        assertThat(fleet.stream().filter(client -> client.expiredMs >= 0).count()).as("expired").isZero();
+        assertThat(fleet.stream().filter(client -> client.expiredMs >= 0).count())
+                .as("expired")
+                .isZero();
         assertThat(fleet).as("renewed").allMatch(client -> cluster.nowMs - client.renewedMs < TTL_MS);
     }
 }

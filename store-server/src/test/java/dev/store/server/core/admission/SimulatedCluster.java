@@ -33,8 +33,7 @@ final class SimulatedCluster {
     final List<Member> members = new ArrayList<>();
     long nowMs;
 
-    private final LeaderLeaseKeeper leader =
-            new LeaderLeaseKeeper(this::nanos, Duration.ofMillis(MAX_EXTENSION_MS));
+    private final LeaderLeaseKeeper leader = new LeaderLeaseKeeper(this::nanos, Duration.ofMillis(MAX_EXTENSION_MS));
     private final Map<Long, LeaseState> leases = new LinkedHashMap<>();
     private final List<Client> clients = new ArrayList<>();
     private Map<String, ClientLoad> reports = Map.of();
@@ -236,7 +235,9 @@ final class SimulatedCluster {
                         .forEach(member -> reports.put(member.name, member.found));
             }
             leader.due().forEach(command -> {
-                command.getCheckpointLeases().getLeasesList().forEach(lease -> apply(lease.getLeaseId(), lease.getDeadlineMs(), false));
+                command.getCheckpointLeases()
+                        .getLeasesList()
+                        .forEach(lease -> apply(lease.getLeaseId(), lease.getDeadlineMs(), false));
                 command.getExpireLeases().getLeasesList().forEach(lease -> {
                     clients.get((int) lease.getLeaseId() - 1).expiredMs = nowMs;
                     leases.remove(lease.getLeaseId());
@@ -249,7 +250,8 @@ final class SimulatedCluster {
     /** Applies a change of a lease's replicated state. */
     private void apply(long id, long deadlineMs, boolean keptAlive) {
         Client owner = clients.get((int) id - 1);
-        LeaseState state = new LeaseState(id, "default", owner.ttlMs, 0, deadlineMs, ++epoch, keptAlive, 1, owner.instance, null);
+        LeaseState state =
+                new LeaseState(id, "default", owner.ttlMs, 0, deadlineMs, ++epoch, keptAlive, 1, owner.instance, null);
         leases.put(id, state);
         leader.changed(state);
     }

@@ -17,6 +17,7 @@ import dev.store.server.service.discovery.view.PanicThreshold;
 import dev.store.server.service.discovery.view.RemovalTimer;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
 import dev.store.server.service.discovery.view.ServiceView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,13 +65,15 @@ public final class InstanceReaper {
     private final ServiceRegistry registry;
     private final Records records;
     private final ServiceView view;
+    private final long maxExtensionMs;
     private final LongSupplier nanoClock;
     private final RemovalBudget budget = new RemovalBudget();
     private final Set<Object> inFlight = ConcurrentHashMap.newKeySet();
     private Map<Outage, RemovalTimer> timers = new HashMap<>();
     private long term;
 
-    public InstanceReaper(Replica replica, ServiceRegistry registry, LongSupplier nanoClock) {
+    public InstanceReaper(Replica replica, ServiceRegistry registry, Duration maxExtension, LongSupplier nanoClock) {
+        this.maxExtensionMs = maxExtension.toMillis();
         this.replica = replica;
         this.registry = registry;
         this.records = registry.records();
@@ -114,6 +117,8 @@ public final class InstanceReaper {
             List<Expiry> unrecorded) {
         ToLongFunction<LiveInstance> holdMs = PanicThreshold.holdMs(service);
         long nowMs = TimeUnit.NANOSECONDS.toMillis(now);
+        // The heartbeat that would revive an instance may be waiting.
+        long extensionMs = replica.expiryPause().cause() == null ? 0 : maxExtensionMs;
         CrashLoop loop = new CrashLoop(service.instances());
         for (LiveInstance live : service.instances()) {
             if (!live.critical()) {
@@ -126,7 +131,7 @@ public final class InstanceReaper {
                 RemovalTimer timer = timers.getOrDefault(outage, new RemovalTimer(nowMs));
                 still.put(outage, timer);
                 if (afterMs > 0
-                        && timer.isDue(live, afterMs, holdMs.applyAsLong(live), nowMs)
+                        && timer.isDue(live, afterMs + extensionMs, holdMs.applyAsLong(live), nowMs)
                         && inFlight.size() < MAX_IN_FLIGHT
                         && !inFlight.contains(outage)
                         && budget.tryAcquire(
