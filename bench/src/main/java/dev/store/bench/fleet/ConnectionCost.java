@@ -33,7 +33,8 @@ final class ConnectionCost {
                 await(generator, wave, served);
             });
             all.addAll(wave);
-            if (!served.completeOnTimeout(false, timeoutSeconds, TimeUnit.SECONDS).join()) {
+            if (!served.completeOnTimeout(false, timeoutSeconds, TimeUnit.SECONDS)
+                    .join()) {
                 break;
             }
         }

@@ -128,7 +128,10 @@ class ExpiryRuleTest {
             pass(3_000, CALM);
         }
 
-        assertThat(expiredAtMs).containsEntry(1L, 4_000 + TTL_MS).containsEntry(3L, TTL_MS).containsEntry(5L, 4_000 + TTL_MS);
+        assertThat(expiredAtMs)
+                .containsEntry(1L, 4_000 + TTL_MS)
+                .containsEntry(3L, TTL_MS)
+                .containsEntry(5L, 4_000 + TTL_MS);
     }
 
     @Test

@@ -92,7 +92,9 @@ public final class HeartbeatTrouble {
         Set<String> reporters = others.stream().map(HealthReport::getMember).collect(Collectors.toSet());
         Set<String> lost = new HashSet<>(previousReporters);
         lost.removeAll(reporters);
-        previous.getRoundTripMsMap().keySet().stream().filter(id -> !own.containsRoundTripMs(id)).forEach(lost::add);
+        previous.getRoundTripMsMap().keySet().stream()
+                .filter(id -> !own.containsRoundTripMs(id))
+                .forEach(lost::add);
         lost.forEach(id -> leases.memberLost(RaftIds.name(id)));
         previousReporters = reporters;
         previous = own;

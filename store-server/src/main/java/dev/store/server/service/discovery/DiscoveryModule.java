@@ -115,7 +115,8 @@ public final class DiscoveryModule implements ServerModule {
     private void startJobs(ServerContext context, ServiceRegistry registry) {
         NodeThreads threads = context.threads();
         RetentionClock clock = threads.retentionClock();
-        InstanceReaper reaper = new InstanceReaper(context.replica(), registry, context.settings().limits().leaseExtension(), clock::nanoTime);
+        InstanceReaper reaper = new InstanceReaper(
+                context.replica(), registry, context.settings().limits().leaseExtension(), clock::nanoTime);
         threads.every(Duration.ofMillis(250), "instances", reaper::run);
         context.everyOnLeader(Duration.ofMillis(250), "aliases", new AliasChecks(registry)::run);
         for (LeftoverExpiry expiry : LeftoverExpiry.of(view)) {
