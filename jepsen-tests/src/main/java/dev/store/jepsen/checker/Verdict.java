@@ -9,12 +9,18 @@ import java.util.List;
  * @param checker the name of the checker
  * @param status the result
  * @param problems descriptions of the violations, in the order in which they were found
+ * @param coverage how much of the history the checker could check, or an empty string if it does not say
  */
-public record Verdict(String checker, Status status, List<String> problems) {
+public record Verdict(String checker, Status status, List<String> problems, String coverage) {
     private static final int SHOWN = 10;
 
     public Verdict {
         problems = List.copyOf(problems);
+    }
+
+    /** Creates a verdict that does not state its coverage. */
+    public Verdict(String checker, Status status, List<String> problems) {
+        this(checker, status, problems, "");
     }
 
     /** The possible results of a check. */
@@ -39,6 +45,9 @@ public record Verdict(String checker, Status status, List<String> problems) {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(checker).append(": ").append(status);
+        if (!coverage.isEmpty()) {
+            text.append(" (").append(coverage).append(')');
+        }
         problems.stream().limit(SHOWN).forEach(problem -> text.append("\n  ").append(problem));
         if (problems.size() > SHOWN) {
             text.append("\n  and ").append(problems.size() - SHOWN).append(" more");

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * A fault that keeps a follower from calling the leader for over two TTLs. The leader stays in office, so no election renews the
- * leases, and only the pause of expiry saves an instance whose client knows no other member. The pause must end with the fault.
+ * leases, and only the extension of its lease saves an instance whose client knows no other member. A dead instance is extended
+ * too, because the leader cannot tell the two apart, but its extension must end with the fault.
  */
 final class DelayedHeartbeatsFault {
     private static final String SERVICE = "delayed";
@@ -27,7 +28,7 @@ final class DelayedHeartbeatsFault {
     /** The follower first delays heartbeats, and after a few seconds refuses them. The refusals alone outlast a TTL. */
     private static final Duration BLOCKED = Duration.ofSeconds(35);
 
-    /** Well below the longest pause, so that a pause that outlasts its cause is detected. */
+    /** With the fault, still below {@code leases.max-extension}, so that an extension that outlasts its cause is detected. */
     private static final Duration EXPIRY_TIMEOUT = Duration.ofMinutes(1);
 
     private DelayedHeartbeatsFault() {}
@@ -43,7 +44,7 @@ final class DelayedHeartbeatsFault {
 
             long dropped = blockCalls(context, follower);
 
-            Await.until(EXPIRY_TIMEOUT, "the expiry of a dead instance after the pause", () -> find(store, "dead")
+            Await.until(EXPIRY_TIMEOUT, "the expiry of a dead instance after the fault", () -> find(store, "dead")
                     .filter(dead -> dead.health() == Health.PASSING)
                     .isEmpty());
             if (find(store, "healthy")

@@ -27,7 +27,7 @@ public enum FaultGroup {
     SLOW_NET(Fault.SLOW_LINKS, Fault.NARROW_LINKS, Fault.RESET_LINKS, Fault.DEAD_LINKS),
     /** One port of one node is blocked. */
     BLOCKED_PORT(Fault.BLOCK_CLIENT_PORT, Fault.BLOCK_RAFT_PORT, Fault.BLOCK_FOLLOWER_PORT),
-    /** A member delays heartbeats, so expiry must pause. */
+    /** A member delays heartbeats, so the leader must extend leases. */
     HEARTBEATS(Fault.DELAY_HEARTBEATS),
     /** Wall clocks jump. */
     CLOCK(Fault.JUMP_CLOCKS, Fault.STROBE_CLOCK, Fault.START_WITH_WRONG_CLOCK),

@@ -91,8 +91,9 @@ final class ClusterRun implements AutoCloseable {
         Await.sleep(AFTER);
         phaseTimer.end("traffic");
         compactor.close();
-        probes.close();
         lanes.forEach(WorkloadRun::stopClients);
+        // Stopping clients wait for their leases to expire, and the probes show whether those expiries are late.
+        probes.close();
         nemesis.restartExitedNodes();
         phaseTimer.end("mend");
         lanes.forEach(workloadRun -> workloadRun.finish(this::revision, RECOVERY_TIMEOUT));

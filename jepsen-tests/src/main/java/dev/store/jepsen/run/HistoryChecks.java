@@ -4,6 +4,7 @@ import dev.store.jepsen.checker.AuthorizationChecker;
 import dev.store.jepsen.checker.BankChecker;
 import dev.store.jepsen.checker.ElectionChecker;
 import dev.store.jepsen.checker.ExactlyOnceChecker;
+import dev.store.jepsen.checker.ExpiryBoundChecker;
 import dev.store.jepsen.checker.FencingChecker;
 import dev.store.jepsen.checker.Histories;
 import dev.store.jepsen.checker.LeaseChecker;
@@ -31,7 +32,7 @@ import java.util.List;
 /** Selects and runs the checkers for a history's workload. */
 public final class HistoryChecks {
     private static final Duration SEARCH = Duration.ofMinutes(2);
-    /** How late a lease may expire: the longest pause of expiry. Its TTL also restarts after a leader change. */
+    /** How late an instance may expire: the default of {@code leases.max-extension}. Other leases have a tighter bound. */
     private static final Duration LATENESS = Duration.ofMinutes(2);
 
     private static final int PERMITS = 3;
@@ -65,7 +66,10 @@ public final class HistoryChecks {
                     case BANK -> List.of(new BankChecker(BankWorkload.TOTAL).check(calls));
                     case REGISTRY ->
                         List.of(new LeaseChecker(LATENESS).check(calls), new RegistryChecker().check(calls));
-                    case LEASE -> List.of(new LeaseChecker(LATENESS).check(calls));
+                    case LEASE ->
+                        List.of(
+                                new LeaseChecker(LATENESS).check(calls),
+                                ExpiryBoundChecker.check(calls, Histories.timeline(history)));
                     case LOCK ->
                         List.of(
                                 new FencingChecker().check(calls, Histories.timeline(history)),

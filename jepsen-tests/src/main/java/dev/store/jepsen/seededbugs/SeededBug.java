@@ -117,10 +117,18 @@ enum SeededBug {
             WorkloadKind.LEASE,
             FaultGroup.NONE,
             raft(
-                    "lease/TimedLease",
-                    "nanos + MILLISECONDS.toNanos(state.ttlMs()));\n        renewedNanos",
-                    "nanos + MILLISECONDS.toNanos(state.ttlMs()) / 2);\n        renewedNanos"),
+                    "lease/ExpiryRule",
+                    "atNanos + MILLISECONDS.toNanos(lease.ttlMs())",
+                    "atNanos + MILLISECONDS.toNanos(lease.ttlMs()) / 2"),
             raft("keyspace/apply/LeaseCommands", "&& batch.leaseTimeMs() >= lease.deadlineMs()", "")),
+    /** A keepalive renews all leases, so healthy clients keep the leases of dead clients alive. */
+    RENEWAL_POSTPONES_OTHERS(
+            WorkloadKind.LEASE,
+            FaultGroup.NONE,
+            raft(
+                    "lease/LeaderLeaseKeeper",
+                    "rule.renewed(lease.timer, lease.state(),",
+                    "for (TimedLease any : leases.values()) rule.renewed(any.timer, any.state(),")),
     /** A waiter is granted a lock although its lease has expired (etcd 11456). */
     LOCK_FOR_A_DEAD_LEASE(
             WorkloadKind.LOCK,
@@ -229,9 +237,11 @@ enum SeededBug {
                     "service/discovery/view/ServiceHistory",
                     "if (current.checksum() == known.getChecksum()) {",
                     "if (known.getChecksum() != 0) {")),
-    /** TTLs keep running while the members cannot serve heartbeats. */
-    EXPIRY_NOT_PAUSED(
-            WorkloadKind.REGISTRY, FaultGroup.HEARTBEATS, raft("lease/ExpiryClock", "pausedNanos += stopped;", "")),
+    /** A lease is not extended although its member cannot serve heartbeats. */
+    LEASE_NOT_EXTENDED(
+            WorkloadKind.REGISTRY,
+            FaultGroup.HEARTBEATS,
+            raft("lease/ExpiryRule", "Math.min(limitNanos, delayNanos(timer))", "0")),
     /** One in fifty messages to configuration subscribers is lost. */
     VERSION_LEFT_OUT(
             WorkloadKind.CONFIG,

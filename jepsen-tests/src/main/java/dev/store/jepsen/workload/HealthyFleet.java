@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Instances that send heartbeats throughout a run, and so must never expire. There are enough of them for the leader to treat
- * them as a fleet. The history gets their state before and after the faults. It includes the time of the last change of health,
- * so an expiry shows even if a heartbeat has revived the instance.
+ * Instances that send heartbeats throughout a run, and so must never expire. The history gets their state before and after
+ * the faults. It includes the time of the last change of health, so an expiry shows even if a heartbeat has revived the instance.
  */
 final class HealthyFleet {
     private static final String SERVICE = "healthy";
