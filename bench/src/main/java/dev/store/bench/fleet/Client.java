@@ -358,11 +358,20 @@ final class Client implements Call.Factory {
 
     /** Schedules a task that runs unless the client has been closed, and returns the action that cancels it. */
     Runnable after(Duration delay, Runnable task) {
-        return generator.after(delay, () -> {
+        return generator.after(delay, unlessClosed(task));
+    }
+
+    /** Like {@link #after}, for the backoff after a failure. */
+    Runnable retryAfter(Duration backoff, Runnable task) {
+        return generator.retryAfter(backoff, unlessClosed(task));
+    }
+
+    private Runnable unlessClosed(Runnable task) {
+        return () -> {
             if (!closed) {
                 task.run();
             }
-        });
+        };
     }
 
     Runnable timeout(Duration delay, Runnable task) {

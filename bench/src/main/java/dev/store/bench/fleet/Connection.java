@@ -50,6 +50,10 @@ abstract class Connection {
 
     final void connect(String source, int member, @Nullable SslContext tls, Effort effort, Runnable onClose) {
         release = onClose;
+        if (generator.areAllDown()) {
+            generator.loop.execute(() -> close("all members are down"));
+            return;
+        }
         ChannelFuture connecting = new Bootstrap()
                 .group(generator.loop)
                 .channel(NioSocketChannel.class)
@@ -145,7 +149,7 @@ abstract class Connection {
         }
         closed = true;
         release.run();
-        if (channel().isOpen()) {
+        if (channel != null && channel.isOpen()) {
             var unused = channel().close();
         }
         onClosed(new StoreException(hasCarriedCalls() ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));

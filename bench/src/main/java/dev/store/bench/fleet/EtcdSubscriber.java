@@ -73,7 +73,7 @@ final class EtcdSubscriber implements Subscriber {
             stream = null;
             created = 0;
             watches.clear();
-            client.after(client.resubscribeDelay(failures++), this::open);
+            client.retryAfter(client.resubscribeDelay(failures++), this::open);
         });
         IntStream.range(0, ranges.size()).forEach(this::watch);
     }

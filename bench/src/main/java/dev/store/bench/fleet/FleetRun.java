@@ -269,6 +269,7 @@ final class FleetRun implements AutoCloseable {
     }
 
     private void restart() {
+        generator.suspendRetries();
         kill(IntStream.range(0, cluster.endpoints().size()).boxed().toList());
         cluster.stop();
         generator.run(fleet.effort::reset);
@@ -277,6 +278,7 @@ final class FleetRun implements AutoCloseable {
             cluster.lowerPriority();
         }
         Stopwatch watch = new Stopwatch();
+        generator.resumeRetries(deadline());
         recover(watch.startNanos, Row.RESTART_TIME, Row.RESTART_BYTES, Row.RESTART_CONFIGURATION);
         cluster.checkAlive();
         // The processes are new, so all their CPU time belongs to the restart.

@@ -3,6 +3,8 @@ package dev.store.bench.fleet;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.harness.Await;
+import io.grpc.Deadline;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -15,13 +17,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +41,9 @@ final class Generator implements AutoCloseable {
 
     /** By default, BoringSSL also computes a post-quantum key for each attempt. The Java client does not. */
     private static final String[] KEY_EXCHANGES = {"x25519", "secp256r1"};
+
+    /** A backoff of this length is near its maximum. */
+    private static final Duration LONG_BACKOFF = Duration.ofMillis(500);
 
     static final long MAX_CONNECTIONS =
             ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount()
@@ -59,6 +67,9 @@ final class Generator implements AutoCloseable {
     long longestLagNanos;
 
     private final Map<ErrorCode, Failures> failures = new TreeMap<>();
+
+    /** The retries that wait for {@link #resumeRetries}; null unless all members are down. */
+    private @Nullable List<Runnable> suspended;
 
     private record Failures(int count, StoreException first) {}
 
@@ -122,6 +133,59 @@ final class Generator implements AutoCloseable {
         Runnable[] cancel = new Runnable[1];
         cancel[0] = after(delay, () -> cancel[0] = after(Duration.ofNanos(2 * (System.nanoTime() - dueNanos)), task));
         return () -> cancel[0].run();
+    }
+
+    /**
+     * Like {@link #after}, for a retry. While all members are down, a long backoff does not end. The refused connections of a whole
+     * fleet would otherwise take a core from the starting members, and leave the loop seconds behind.
+     */
+    Runnable retryAfter(Duration backoff, Runnable task) {
+        if (suspended == null || backoff.compareTo(LONG_BACKOFF) < 0) {
+            return after(backoff, task);
+        }
+        Runnable[] cancel = new Runnable[1];
+        suspended.add(() -> {
+            if (cancel[0] == null) {
+                // A client that had kept retrying would be at a random point of its backoff.
+                cancel[0] = after(Duration.ofNanos(ThreadLocalRandom.current().nextLong(backoff.toNanos())), task);
+            }
+        });
+        return () -> {
+            if (cancel[0] != null) {
+                cancel[0].run();
+            }
+            cancel[0] = () -> {};
+        };
+    }
+
+    /** Whether every connection would be refused. */
+    boolean areAllDown() {
+        return suspended != null;
+    }
+
+    /** Records that all members are down. */
+    void suspendRetries() {
+        run(() -> suspended = new ArrayList<>());
+    }
+
+    /** Waits until a member accepts a connection or the deadline has passed, and then lets the retries continue. */
+    void resumeRetries(Deadline deadline) {
+        while (!deadline.isExpired() && members.stream().noneMatch(Generator::accepts)) {
+            Await.sleep(Duration.ofMillis(10));
+        }
+        run(() -> {
+            Objects.requireNonNull(suspended).forEach(Runnable::run);
+            suspended = null;
+        });
+    }
+
+    private static boolean accepts(InetSocketAddress member) {
+        try (Socket probe = new Socket()) {
+            probe.connect(member, 1_000);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     void count(StoreException error) {

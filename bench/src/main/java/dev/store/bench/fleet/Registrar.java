@@ -66,7 +66,10 @@ abstract class Registrar {
         failures++;
         if (inFlight) {
             inFlight = false;
-            setTimer(retryDelay(failures), this::beat);
+            cancelTimer.run();
+            if (!stopped) {
+                cancelTimer = client.retryAfter(retryDelay(failures), this::beat);
+            }
         }
     }
 

@@ -113,7 +113,7 @@ final class StoreSubscriber implements Subscriber {
                             error -> {
                                 complete = false;
                                 released |= error.code() == ErrorCode.UNIMPLEMENTED;
-                                client.after(
+                                client.retryAfter(
                                         released
                                                 ? Client.RESUBSCRIBE.pause(++failures)
                                                 : client.resubscribeDelay(failures++),
