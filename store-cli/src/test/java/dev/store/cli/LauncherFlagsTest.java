@@ -23,7 +23,7 @@ class LauncherFlagsTest {
     private static final String SERIAL = "-XX:+UseSerialGC";
     private static final String YOUNG = "-XX:MaxNewSize=40m";
     private static final String G1 = "-XX:+UseG1GC";
-    private static final String EARLY_COMPILATION = "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.033";
+    private static final String EARLY_COMPILATION = "-XX:CompileCommand=CompileThresholdScaling,dev.store.*::*,0.1";
     private static final String NO_CALL_PROFILE = "-XX:-C1ProfileCalls";
 
     @TempDir

@@ -96,7 +96,8 @@ public final class NodeProcess implements FatalHandler {
         NodeProcess process = new NodeProcess(effective);
         process.open();
         Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));
-        Thread keepAlive = new Thread(NodeProcess::watchMemory, "store-main");
+        long leases = process.leases();
+        Thread keepAlive = new Thread(() -> watchMemory(leases), "store-main");
         keepAlive.setDaemon(false);
         keepAlive.start();
         out.println("store: " + settings.node().name() + " serves clients on "
@@ -104,6 +105,12 @@ public final class NodeProcess implements FatalHandler {
                 + settings.node().data().toAbsolutePath().normalize() + ", pid " + pid + ")");
         out.flush();
         SystemdReadiness.report(process::info);
+    }
+
+    private synchronized long leases() {
+        return server == null
+                ? 0
+                : server.replica().leaseCounts().values().stream().reduce(0L, Long::sum);
     }
 
     private synchronized Optional<ReplicaInfo> info() {
@@ -244,8 +251,9 @@ public final class NodeProcess implements FatalHandler {
     }
 
     /** Runs the direct memory watchdog. This non-daemon thread also keeps the process alive. */
-    private static void watchMemory() {
+    private static void watchMemory(long leases) {
         YoungGeneration young = YoungGeneration.ofProcess();
+        young.expectOwnersOf(leases);
         DirectMemoryWatchdog memoryWatchdog = DirectMemoryWatchdog.ofProcess(NodeProcess::outOfMemory);
         try {
             while (true) {

@@ -191,7 +191,7 @@ public record Distribution(Path home) {
         command.addAll(productMemory ? productMemory() : SMALL);
         // Test nodes are too short-lived to benefit from the C2 compiler.
         command.add("-XX:TieredStopAtLevel=1");
-        // As in bin/store, because most of the code that a start would compile never runs again.
+        // Most of the code that a start would compile never runs again.
         command.add("-XX:CompileThresholdScaling=3");
         command.addAll(newerFlags());
         if (patches.isEmpty() && jars.equals(lib())) {

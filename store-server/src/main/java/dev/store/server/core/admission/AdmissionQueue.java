@@ -24,13 +24,16 @@ public final class AdmissionQueue {
     /** After a longer turn the portion is halved, and after a shorter one it grows. */
     private static final long LONG_TURN_NANOS = Duration.ofMillis(25).toNanos();
 
+    /** Subscriptions wait for connections, which bring the heartbeats. This limit keeps a flood of connections from starving them. */
+    private static final long LONGEST_YIELD_NANOS = Duration.ofSeconds(10).toNanos();
+
     /** What waits. Each kind has a portion of its own, so that a blocked one delays no other. */
     public enum Kind {
         /** A connection to the client port, before its TLS handshake. */
         CONNECTION(32, 64, Duration.ofSeconds(10)),
         /** A connection on its way to the HTTP server. */
         HTTP_CONNECTION(16, 16, Duration.ofSeconds(1)),
-        /** Its portion is far smaller than that of connections, which bring the heartbeats. */
+        /** A call that streams changes. */
         SUBSCRIPTION(4, 128, Duration.ofDays(1));
 
         private final int minPerTurn;
@@ -74,7 +77,7 @@ public final class AdmissionQueue {
         return line(loop, kind).add(source, blocked, start);
     }
 
-    /** How long the oldest connection of a kind has waited, in ns; negative if none waits. */
+    /** How long the first task of a kind has waited, in ns; negative if none waits. */
     long longestWaitNanos(Kind kind) {
         return lines.values().stream()
                 .filter(line -> line.kind == kind)
@@ -108,7 +111,7 @@ public final class AdmissionQueue {
         }
 
         synchronized boolean tryStart() {
-            if (!tasks.isEmpty() || started >= perTurn) {
+            if (!tasks.isEmpty() || started >= perTurn || yields()) {
                 return false;
             }
             started++;
@@ -132,6 +135,12 @@ public final class AdmissionQueue {
 
         synchronized long firstWaitNanos() {
             return tasks.isEmpty() ? -1 : nanoClock.getAsLong() - tasks.first().sinceNanos;
+        }
+
+        private boolean yields() {
+            return kind == Kind.SUBSCRIPTION
+                    && firstWaitNanos() < LONGEST_YIELD_NANOS
+                    && line(loop, Kind.CONNECTION).firstWaitNanos() >= LONG_TURN_NANOS;
         }
 
         private void scheduleTurn(long delayNanos) {
@@ -164,7 +173,7 @@ public final class AdmissionQueue {
                 return null;
             }
             Task task = firstWaitNanos() < kind.timeoutNanos ? tasks.first() : tasks.last();
-            boolean blocked = task.blocked.getAsBoolean();
+            boolean blocked = task.blocked.getAsBoolean() || yields();
             scheduleTurn(blocked ? BLOCKED_NANOS : 0);
             if (blocked) {
                 return null;

@@ -71,7 +71,7 @@ public final class LoadMonitor {
         return checks < fullUntilCheck ? List.of("refuses clients: " + refusal) : List.of();
     }
 
-    /** Whether clients' connections wait to be served, or have just had to, so that optional work should leave the CPU to them. */
+    /** Whether new clients wait to be served, or have just had to, so that optional work should leave the CPU to them. */
     public boolean connectionsWait() {
         return checks < waitedUntilCheck || queue.longestWaitNanos(AdmissionQueue.Kind.CONNECTION) >= 0;
     }
@@ -90,7 +90,7 @@ public final class LoadMonitor {
             }
         });
         long waitNanos = queue.longestWaitNanos(AdmissionQueue.Kind.CONNECTION);
-        if (waitNanos >= INTERVAL.toNanos()) {
+        if (Math.max(waitNanos, queue.longestWaitNanos(AdmissionQueue.Kind.SUBSCRIPTION)) >= INTERVAL.toNanos()) {
             // Clients reconnect in waves.
             waitedUntilCheck = check + 2 * HELD_CHECKS;
         }

@@ -18,6 +18,7 @@ public final class YoungGeneration {
     /** The collections above that rate that count as load. The warm-up of a node stays below this. */
     private static final int MAX_EXCESS = 16;
 
+    private static final long MANY_LEASES = 500;
     private static final long SMALL_EDEN_BYTES = 16 << 20;
 
     private final LongSupplier collections;
@@ -57,7 +58,16 @@ public final class YoungGeneration {
         long count = collections.getAsLong();
         excess = Math.max(0, excess + count - seen - TOLERATED_PER_SECOND);
         seen = count;
-        if (excess > MAX_EXCESS && !enlarged) {
+        enlargeIf(excess > MAX_EXCESS);
+    }
+
+    /** Enlarges the generation at once if the owners of many leases are about to reconnect. Call it before the first check. */
+    public void expectOwnersOf(long leases) {
+        enlargeIf(leases >= MANY_LEASES);
+    }
+
+    private void enlargeIf(boolean underLoad) {
+        if (underLoad && !enlarged) {
             enlarged = true;
             enlarge.run();
         }

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class AdmissionQueueTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EventLoop loop = channel.eventLoop();
-    private final AdmissionQueue queue = new AdmissionQueue(() -> 0);
+    private long nanos;
+    private final AdmissionQueue queue = new AdmissionQueue(() -> nanos);
     private final List<String> ran = new ArrayList<>();
 
     @Test
@@ -32,7 +34,7 @@ class AdmissionQueueTest {
     }
 
     @Test
-    void blockedConnectionsDelayNoSubscription() {
+    void aConnectionThatIsBlockedForAMomentDelaysNoSubscription() {
         channel.freezeTime();
         queue.add(loop, Kind.CONNECTION, channel, () -> true, () -> ran.add("connection"));
         subscribe("a1");
@@ -43,5 +45,24 @@ class AdmissionQueueTest {
 
     private Runnable subscribe(String name) {
         return queue.add(loop, Kind.SUBSCRIPTION, name.charAt(0), () -> false, () -> ran.add(name));
+    }
+
+    @Test
+    void subscriptionsWaitForABacklogOfConnectionsButNotForever() {
+        channel.freezeTime();
+        queue.add(loop, Kind.CONNECTION, channel, () -> true, () -> ran.add("connection"));
+        pass(1);
+        assertThat(queue.tryStart(loop, Kind.SUBSCRIPTION)).isFalse();
+        subscribe("a1");
+        pass(9);
+        assertThat(ran).isEmpty();
+        pass(1);
+        assertThat(ran).containsExactly("a1");
+    }
+
+    private void pass(int seconds) {
+        nanos += TimeUnit.SECONDS.toNanos(seconds);
+        channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        channel.runPendingTasks();
     }
 }

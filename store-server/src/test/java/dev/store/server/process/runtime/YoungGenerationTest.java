@@ -28,4 +28,14 @@ class YoungGenerationTest {
         run(60, 10);
         assertThat(enlargements).isOne();
     }
+
+    @Test
+    void aFleetThatIsAboutToReconnectEnlargesItAtOnce() {
+        young.expectOwnersOf(10);
+        assertThat(enlargements).isZero();
+
+        young.expectOwnersOf(1_000);
+        run(60, 10);
+        assertThat(enlargements).isOne();
+    }
 }
