@@ -176,7 +176,7 @@ class ExpiryRuleTest {
         Map<Long, Long> renewedAtMs = new HashMap<>();
         lead(400);
         for (int step = 0; step < 400; step++) {
-            for (long id = step + 1; id <= 400; id++) {
+            for (long id = step + 1L; id <= 400; id++) {
                 if (!expiredAtMs.containsKey(id) && random.nextBoolean()) {
                     renew(members.get(id % 5 == 0 ? random.nextInt(3) : (int) id % 3), id);
                     renewedAtMs.put(id, nowMs);
