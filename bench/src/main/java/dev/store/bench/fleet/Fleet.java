@@ -4,11 +4,13 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The running applications. Its methods block the benchmark's thread, at most until a deadline, and do their work on the loop. */
@@ -82,6 +84,13 @@ final class Fleet {
     List<Profile> profiles(Predicate<Application> selected) {
         return generator.get(() ->
                 applications.stream().filter(selected).map(Application::profile).toList());
+    }
+
+    /** The ids of the registered instances, each with its {@link Registrar#registeredRevision}. */
+    Map<String, Long> registered() {
+        return generator.get(() -> applications.stream()
+                .filter(application -> application.registrar().isRegistered())
+                .collect(Collectors.toMap(application -> application.profile().id(), application -> application.registrar().registeredRevision())));
     }
 
     /** Waits until a condition holds for all applications at once. */

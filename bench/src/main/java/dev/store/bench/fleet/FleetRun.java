@@ -48,8 +48,8 @@ final class FleetRun implements AutoCloseable {
     private final List<Period> periods = new ArrayList<>();
     private Client administrator;
 
-    /** The revisions since the previous period, and the instances that should have stayed healthy in them. */
-    private record Period(Row row, long lastRevision, long endMillis, Set<String> healthy) {}
+    /** The revisions since the previous period, and the instances that should have stayed healthy in them since a revision. */
+    private record Period(Row row, long lastRevision, long endMillis, Map<String, Long> healthy) {}
 
     FleetRun(
             Cluster cluster,
@@ -321,13 +321,7 @@ final class FleetRun implements AutoCloseable {
     private void endPeriod(Row row) {
         Optional<Long> reported = ask(operator::status, Deadline.after(options.ttl, TimeUnit.SECONDS));
         long revision = Math.max(reported.orElse(0L), generator.get(() -> generator.revision));
-        List<Profile> healthy =
-                fleet.profiles(application -> application.registrar().isRegistered());
-        periods.add(new Period(
-                row,
-                revision,
-                System.currentTimeMillis(),
-                healthy.stream().map(Profile::id).collect(Collectors.toSet())));
+        periods.add(new Period(row, revision, System.currentTimeMillis(), fleet.registered()));
         generator.get(generator::takeFailures).forEach(progress);
     }
 
@@ -358,7 +352,7 @@ final class FleetRun implements AutoCloseable {
             for (Operator.Expiry expiry : history.orElse(List.of())) {
                 if (expiry.revision() > after
                         && expiry.revision() <= period.lastRevision
-                        && period.healthy.contains(expiry.id())) {
+                        && expiry.revision() > period.healthy.getOrDefault(expiry.id(), Long.MAX_VALUE)) {
                     ids.add(expiry.id());
                     describeExpiry(ids, expiry.id() + " expired at revision " + expiry.revision());
                 }
@@ -368,7 +362,7 @@ final class FleetRun implements AutoCloseable {
         healthChanges.orElse(Map.of()).forEach((id, millis) -> periods.stream()
                 .filter(period -> millis <= period.endMillis)
                 .findFirst()
-                .filter(period -> period.healthy.contains(id))
+                .filter(period -> period.healthy.containsKey(id))
                 .map(period -> expired.get(period.row))
                 .ifPresent(ids -> {
                     ids.add(id);

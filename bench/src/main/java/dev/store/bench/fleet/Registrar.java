@@ -13,6 +13,7 @@ abstract class Registrar {
     private boolean registered;
     private boolean stopped;
     private boolean inFlight;
+    private long registeredRevision;
     private long sentNanos;
     private long renewedNanos;
     private int failures;
@@ -44,6 +45,7 @@ abstract class Registrar {
 
     /** Like the other overload, for a client that times its first heartbeat from an earlier moment. */
     final void onRegistered(long sinceNanos) {
+        registeredRevision = registered ? registeredRevision : client.revision();
         registered = true;
         sentNanos = sinceNanos;
         onHeartbeat(true);
@@ -94,6 +96,11 @@ abstract class Registrar {
 
     final int failuresInARow() {
         return failures;
+    }
+
+    /** The revision that the application had seen when its first registration was acknowledged. */
+    final long registeredRevision() {
+        return registeredRevision;
     }
 
     final boolean isRegistered() {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client connections of all ports. It keeps them within the member's memory and file limit, and keeps room for vital work.
  *
- * <p>Ordinary work may hold the room of {@code capacity} connections, and heartbeats half of the reserve in addition. Over the capacity,
+ * <p>Any work may hold the room of {@code capacity} connections. Changes get a quarter of the reserve in addition, and heartbeats half. Over the capacity,
  * each new connection closes those that have been idle longest. Their clients reconnect when they have a call. So the rest of the reserve
  * stays free for clients that come to be served, or to be told that the member is full. Thread-safe.
  */
@@ -286,7 +286,8 @@ public final class ConnectionTable {
                 switch (work) {
                     case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
                     case HEARTBEAT -> capacity() + reserve / 2;
-                    case REGISTRATION, CHANGE, SUBSCRIPTION -> capacity();
+                    case REGISTRATION, CHANGE -> capacity() + reserve / 4;
+                    case SUBSCRIPTION -> capacity();
                 };
         if (holdingRoom() < limit) {
             entry.protocol = protocol;

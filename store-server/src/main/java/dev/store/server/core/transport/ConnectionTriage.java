@@ -72,7 +72,9 @@ public final class ConnectionTriage {
     // Used only by the accepting thread.
     private final ByteBuffer buffer = ByteBuffer.allocate(FIRST_BYTES);
 
-    /** The ends of the waits for silent connections that {@link ConnectionTable} has no room for, the oldest first. */
+    /** The ends of the waits for the connections that have sent nothing, the oldest first; with and without a place in the table. */
+    private final Set<Runnable> countedSilent = new LinkedHashSet<>();
+
     private final Set<Runnable> uncountedSilent = new LinkedHashSet<>();
 
     /** @param handshakesWait whether the TLS threads have a backlog */
@@ -157,11 +159,10 @@ public final class ConnectionTriage {
             Runnable giveUp = () -> over.trySuccess(trySort());
             var timeout = acceptor.schedule(
                     giveUp, (counted ? SILENCE_TIMEOUT : UNCOUNTED_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
-            if (!counted) {
-                uncountedSilent.add(giveUp);
-            }
+            Set<Runnable> silent = counted ? countedSilent : uncountedSilent;
+            silent.add(giveUp);
             over.addListener(done -> {
-                uncountedSilent.remove(giveUp);
+                silent.remove(giveUp);
                 timeout.cancel(false);
                 registration.cancel();
                 if (!over.getNow()) {
@@ -182,12 +183,21 @@ public final class ConnectionTriage {
                 lane.mark(this);
                 EventLoop loop = loops(lane).next();
                 loop.execute(() -> serve(loop, first));
-            } else if (count > 0 && counted) {
+            } else if (count > 0 && (counted || displaceSilent())) {
                 enqueue(threads.eventLoops().next(), first);
             } else {
                 drop();
             }
             return true;
+        }
+
+        /** Takes the place of the connection that has been silent longest, so that a flood of those shuts out no client. */
+        private boolean displaceSilent() {
+            if (!countedSilent.isEmpty()) {
+                countedSilent.iterator().next().run();
+                counted = table.tryOpen();
+            }
+            return counted;
         }
 
         private void enqueue(EventLoop loop, byte[] first) {

@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,5 +165,24 @@ class ConnectionTableTest {
         slow.runPendingTasks();
         idle.get(0).runPendingTasks();
         assertThat(List.of(idle.get(0).isOpen(), slow.isOpen())).containsExactly(false, true);
+    }
+
+    @Test
+    void blockingQueriesThatUseUpTheFilesLeaveRoomForRegistrationsAndWrites() {
+        ConnectionTable small = new ConnectionTable(13_000, 0, 256, load, () -> nanos);
+        BiConsumer<WorkClass, Protocol> request = (work, protocol) -> {
+            assertThat(small.tryOpen()).isTrue();
+            EmbeddedChannel connection = new EmbeddedChannel();
+            small.track(connection);
+            small.begin(connection, work, protocol);
+        };
+        for (int i = 0; i < small.capacity(); i++) {
+            request.accept(WorkClass.SUBSCRIPTION, Protocol.HTTP);
+        }
+        assertThatThrownBy(() -> request.accept(WorkClass.SUBSCRIPTION, Protocol.HTTP)).hasMessageContaining("connections in use");
+
+        request.accept(WorkClass.REGISTRATION, Protocol.HTTP);
+        request.accept(WorkClass.CHANGE, Protocol.GRPC);
+        request.accept(WorkClass.CHANGE, Protocol.ZOOKEEPER);
     }
 }

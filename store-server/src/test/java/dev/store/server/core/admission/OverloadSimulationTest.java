@@ -99,7 +99,7 @@ class OverloadSimulationTest {
     @Test
     void fullMembersKeepTheirApplicationsThroughTenMinutesOfOverloadAndARestart() {
         cluster = new SimulatedCluster(50);
-        List<Client> admitted = fleet(150);
+        List<Client> admitted = fleet(156);
         cluster.run(MINUTE_MS);
 
         List<Client> surplus = fleet(60);
