@@ -90,7 +90,9 @@ final class Fleet {
     Map<String, Long> registered() {
         return generator.get(() -> applications.stream()
                 .filter(application -> application.registrar().isRegistered())
-                .collect(Collectors.toMap(application -> application.profile().id(), application -> application.registrar().registeredRevision())));
+                .collect(Collectors.toMap(
+                        application -> application.profile().id(),
+                        application -> application.registrar().registeredRevision())));
     }
 
     /** Waits until a condition holds for all applications at once. */

@@ -179,7 +179,8 @@ class ConnectionTableTest {
         for (int i = 0; i < small.capacity(); i++) {
             request.accept(WorkClass.SUBSCRIPTION, Protocol.HTTP);
         }
-        assertThatThrownBy(() -> request.accept(WorkClass.SUBSCRIPTION, Protocol.HTTP)).hasMessageContaining("connections in use");
+        assertThatThrownBy(() -> request.accept(WorkClass.SUBSCRIPTION, Protocol.HTTP))
+                .hasMessageContaining("connections in use");
 
         request.accept(WorkClass.REGISTRATION, Protocol.HTTP);
         request.accept(WorkClass.CHANGE, Protocol.GRPC);

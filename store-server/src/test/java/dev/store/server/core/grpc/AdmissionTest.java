@@ -149,13 +149,20 @@ class AdmissionTest {
 
     @Test
     void aClientTakesThePlaceOfASilentConnection() throws Exception {
-        Server server = port.add(ThirdPartyServices.open(new HealthStatusManager().getHealthService().bindService())).start();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(listen.host(), listen.port()).usePlaintext().build();
+        Server server = port.add(ThirdPartyServices.open(
+                        new HealthStatusManager().getHealthService().bindService()))
+                .start();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(listen.host(), listen.port())
+                .usePlaintext()
+                .build();
         try (Socket silent = new Socket(listen.host(), listen.port())) {
             TestCluster.await("the connection", () -> port.connectionTable().size() == 1);
-            long places = Stream.generate(port.connectionTable()::tryOpen).takeWhile(opened -> opened).count();
+            long places = Stream.generate(port.connectionTable()::tryOpen)
+                    .takeWhile(opened -> opened)
+                    .count();
 
-            assertThat(HealthGrpc.newFutureStub(channel).check(HealthCheckRequest.getDefaultInstance())).succeedsWithin(minute);
+            assertThat(HealthGrpc.newFutureStub(channel).check(HealthCheckRequest.getDefaultInstance()))
+                    .succeedsWithin(minute);
 
             assertThat(silent.getInputStream().read()).isNegative();
             assertThat(port.connectionTable().size()).isEqualTo(places + 1);
