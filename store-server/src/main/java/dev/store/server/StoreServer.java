@@ -166,7 +166,7 @@ public final class StoreServer implements AutoCloseable {
         modules.forEach(module -> parts.add(module::measure));
         parts.add(metrics -> metrics.gauge(
                         "store_client_connections",
-                        "Open gRPC and HTTP connections of clients.",
+                        "Open gRPC, HTTP and ZooKeeper connections of clients.",
                         grpc.connectionTable().size())
                 .gauge(
                         "store_client_connections_max",

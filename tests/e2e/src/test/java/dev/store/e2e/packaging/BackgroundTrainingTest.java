@@ -106,4 +106,13 @@ class BackgroundTrainingTest {
                         bash bin/store server
                         """)).contains("uses the archive");
     }
+
+    @Test
+    void theNextTrainingRunDeletesTheFilesOfAKilledOne() throws Exception {
+        Path left = Files.createDirectory(root.resolve("lib/server/classes-17.0.1.99999999.data"));
+
+        shell("start; pass_a_minute; cat began; echo trained >result; stop; await_all");
+
+        assertThat(left).doesNotExist();
+    }
 }
