@@ -28,7 +28,7 @@ final class ConnectionFloodFault {
     private static final Duration LOCK_TTL = Duration.ofSeconds(3);
 
     /**
-     * Generous for a busy machine, but well below {@code leases.max-extension}, which must not apply to a lock. The
+     * Generous for a busy machine, but well below {@code limits.lease-extension}, which must not apply to a lock. The
      * workload {@code lease} checks the exact bound during the same flood.
      */
     private static final Duration EXPIRY_TIMEOUT = Duration.ofMinutes(1);

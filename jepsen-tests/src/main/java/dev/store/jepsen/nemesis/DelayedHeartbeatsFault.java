@@ -28,7 +28,7 @@ final class DelayedHeartbeatsFault {
     /** The follower first delays heartbeats, and after a few seconds refuses them. The refusals alone outlast a TTL. */
     private static final Duration BLOCKED = Duration.ofSeconds(35);
 
-    /** With the fault, still below {@code leases.max-extension}, so that an extension that outlasts its cause is detected. */
+    /** With the fault, still below {@code limits.lease-extension}, so that an extension that outlasts its cause is detected. */
     private static final Duration EXPIRY_TIMEOUT = Duration.ofMinutes(1);
 
     private DelayedHeartbeatsFault() {}

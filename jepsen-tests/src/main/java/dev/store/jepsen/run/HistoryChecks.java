@@ -32,7 +32,7 @@ import java.util.List;
 /** Selects and runs the checkers for a history's workload. */
 public final class HistoryChecks {
     private static final Duration SEARCH = Duration.ofMinutes(2);
-    /** How late an instance may expire: the default of {@code leases.max-extension}. Other leases have a tighter bound. */
+    /** How late an instance may expire: the default of {@code limits.lease-extension}. Other leases have a tighter bound. */
     private static final Duration LATENESS = Duration.ofMinutes(2);
 
     private static final int PERMITS = 3;

@@ -158,7 +158,7 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     @Override
     public synchronized List<Long> complete(Renewal renewal) {
         requireLeading(renewal.term());
-        now();
+        now(); // Earlier trouble must not count towards the new TTL.
         List<Long> granted = new ArrayList<>(renewal.leaseIds().size());
         long contested = 0;
         for (long id : renewal.leaseIds()) {
