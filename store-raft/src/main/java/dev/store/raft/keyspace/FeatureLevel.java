@@ -59,8 +59,11 @@ public final class FeatureLevel {
      */
     public static final int CLEANUP = 11;
 
+    /** The import of another system's data, with the fields that only a server can set. */
+    public static final int IMPORT = 12;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = CLEANUP;
+    public static final int NEWEST = IMPORT;
 
     private FeatureLevel() {}
 
