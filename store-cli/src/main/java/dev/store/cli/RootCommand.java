@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
             "Exit codes: 0 success, 1 not found or condition false, 2 wrong usage,",
             "3 unavailable, 4 outcome unknown, 5 conflict with the current state,",
             "6 local or internal failure, 7 not authenticated or permission denied,",
-            "8 differences found."
+            "8 differences found, 9 restore incomplete."
         })
 final class RootCommand extends GroupCommand {
     RootCommand(Context context) {

@@ -33,6 +33,9 @@ public final class ExitCode {
     /** A comparison or a dry run has found differences. Nothing was changed. */
     public static final int DIFFERENT = 8;
 
+    /** A restore has left out some of the data, or a dry run has found that it would. */
+    public static final int INCOMPLETE = 9;
+
     private ExitCode() {}
 
     /** Returns the exit code for an error code. */

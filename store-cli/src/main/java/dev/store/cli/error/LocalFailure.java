@@ -22,6 +22,11 @@ public final class LocalFailure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** The error of a restore, or of its dry run, that leaves out some of the data. */
+    public static LocalFailure restoreIncomplete(String message, String hint) {
+        return new LocalFailure("RESTORE_INCOMPLETE", message, hint, ExitCode.INCOMPLETE);
+    }
+
     public String reason() {
         return reason;
     }

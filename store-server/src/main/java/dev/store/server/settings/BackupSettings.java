@@ -9,6 +9,7 @@ import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param retention how far back every moment can be restored
  * @param keepSnapshots the number of snapshots that are kept at any age
  * @param keyFile the file with the encryption keys; empty for no encryption
+ * @param delete false if Store never deletes an object
  */
 public record BackupSettings(
         String target,
@@ -29,10 +31,35 @@ public record BackupSettings(
         Duration retention,
         int keepSnapshots,
         Optional<Path> keyFile,
-        S3 s3) {
+        S3 s3,
+        boolean delete) {
 
     /** The access to a bucket. An empty endpoint stands for Amazon S3. */
-    public record S3(String endpoint, String region, Optional<Path> credentialsFile, Optional<Path> caFile) {}
+    public record S3(
+            String endpoint,
+            String region,
+            Optional<Path> credentialsFile,
+            Optional<Path> caFile,
+            CredentialSource credentials,
+            boolean virtualHosted) {
+
+        /** Access with a credentials file and path-style URLs. */
+        public S3(String endpoint, String region, Optional<Path> credentialsFile, Optional<Path> caFile) {
+            this(endpoint, region, credentialsFile, caFile, CredentialSource.FILE, false);
+        }
+    }
+
+    /** The values of {@code backup.s3-credentials}. */
+    public enum CredentialSource {
+        FILE,
+        WEB_IDENTITY,
+        CONTAINER,
+        INSTANCE;
+
+        private static CredentialSource parse(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+        }
+    }
 
     static final SettingsSection SECTION = new SettingsSection("backup");
 
@@ -60,6 +87,11 @@ public record BackupSettings(
             SettingType.number(1, 1_000),
             "3",
             "Number of the newest snapshots that are kept even if they are older than the retention.");
+    private static final Setting<Boolean> DELETE = SECTION.setting(
+            "delete",
+            SettingType.SWITCH,
+            "true",
+            "Whether the leader deletes expired backups. With false, Store never deletes an object.");
     static final Setting<Optional<Path>> KEY_FILE = SECTION.setting(
             "key-file",
             SettingType.optional(SettingType.FILE),
@@ -77,6 +109,16 @@ public record BackupSettings(
             SettingType.text("[A-Za-z0-9-]{1,63}", "a name such as eu-west-1"),
             "us-east-1",
             "Region of the bucket.");
+    private static final Setting<String> URL_STYLE = SECTION.setting(
+            "s3-url-style",
+            SettingType.oneOf("path", "virtual-hosted"),
+            "path",
+            "Whether requests go to HOST/BUCKET (path) or to BUCKET.HOST (virtual-hosted).");
+    private static final Setting<String> SOURCE = SECTION.setting(
+            "s3-credentials",
+            SettingType.oneOf("file", "web-identity", "container", "instance"),
+            "file",
+            "Source of the credentials: backup.s3-credentials-file, or a kind of IAM role. Store tries no other source.");
     private static final Setting<Optional<Path>> CREDENTIALS = SECTION.setting(
             "s3-credentials-file",
             SettingType.optional(SettingType.FILE),
@@ -91,6 +133,18 @@ public record BackupSettings(
     static final BackupSettings DEFAULTS = new BackupSettings(
             new SettingValues(new SettingsCatalog(List.of(SECTION)), Map.of(), new SettingsErrors()));
 
+    /** Settings with which the leader deletes expired backups. */
+    public BackupSettings(
+            String target,
+            Duration interval,
+            Duration snapshotInterval,
+            Duration retention,
+            int keepSnapshots,
+            Optional<Path> keyFile,
+            S3 s3) {
+        this(target, interval, snapshotInterval, retention, keepSnapshots, keyFile, s3, true);
+    }
+
     BackupSettings(SettingValues values) {
         this(
                 values.get(TARGET),
@@ -99,18 +153,41 @@ public record BackupSettings(
                 values.get(RETENTION),
                 values.get(KEEP_SNAPSHOTS),
                 values.get(KEY_FILE),
-                new S3(values.get(ENDPOINT), values.get(REGION), values.get(CREDENTIALS), values.get(CA)));
-        values.check(
-                !isBucket() || s3.credentialsFile().isPresent(),
-                CREDENTIALS,
-                "not set",
-                "a file, because backup.target is a bucket");
+                new S3(
+                        values.get(ENDPOINT),
+                        values.get(REGION),
+                        values.get(CREDENTIALS),
+                        values.get(CA),
+                        CredentialSource.parse(values.get(SOURCE)),
+                        values.get(URL_STYLE).equals("virtual-hosted")),
+                values.get(DELETE));
+        if (isBucket()) {
+            checkBucket(values);
+        }
         long leastMillis = retention.plus(snapshotInterval).toMillis() / MAX_INTERVALS;
         values.check(
                 interval.toMillis() >= leastMillis,
                 INTERVAL,
                 values.text(INTERVAL),
                 "at least " + leastMillis + "ms, or a shorter backup.retention and backup.snapshot-interval");
+    }
+
+    private void checkBucket(SettingValues values) {
+        boolean hasFile = s3.credentialsFile().isPresent();
+        if (s3.credentials() == CredentialSource.FILE) {
+            values.check(
+                    hasFile,
+                    CREDENTIALS,
+                    "not set",
+                    "a file, because backup.target is a bucket; or a role in backup.s3-credentials");
+        } else {
+            values.check(!hasFile, SOURCE, values.text(SOURCE), "file, because backup.s3-credentials-file is set");
+        }
+        values.check(
+                !s3.virtualHosted() || !s3.endpoint().matches("https?://(\\[.*|[0-9.:/]+)"),
+                URL_STYLE,
+                values.text(URL_STYLE),
+                "path, because backup.s3-endpoint is an IP address");
     }
 
     public boolean isEnabled() {

@@ -15,6 +15,15 @@ interface Target {
     /** Above one part and the largest log entry. */
     int MAX_OBJECT_BYTES = 16 << 20;
 
+    /** A failure that repeating the request cannot cure, such as a denied permission. */
+    final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Refused(String message) {
+            super(message);
+        }
+    }
+
     static Target of(BackupSettings settings) {
         return settings.isBucket() ? S3Target.open(settings) : new DirectoryTarget(Path.of(settings.target()));
     }
