@@ -138,6 +138,19 @@ class ZnodeCommandsTest {
     }
 
     @Test
+    void aFullSessionCanReplaceAnEphemeralNodeInOneMulti() {
+        test.level = FeatureLevel.IMPORT;
+        ZnodeOp.Builder[] many = new ZnodeOp.Builder[Limits.LEASE_KEYS - 1];
+        Arrays.fill(many, creation("/e", ZNODE_TYPE_EPHEMERAL).setSequential(true));
+        assertThat(write(many)).isEqualTo(ZnodeError.OK);
+
+        assertThat(write(op(ZnodeOp.Type.TYPE_DELETE, "/e0000000000"), creation("/a", ZNODE_TYPE_EPHEMERAL)))
+                .isEqualTo(ZnodeError.OK);
+        assertThat(test.apply(writes(SESSION, 1, txn(many[0]))).getFailure().getCode())
+                .isEqualTo("TOO_LARGE");
+    }
+
+    @Test
     void aMultiCannotLoadMoreThanItsLimitButCanDeleteIt() {
         ByteString data = ByteString.copyFrom(new byte[1_000_000]);
         List<String> paths = IntStream.rangeClosed(0, Limits.ZNODE_MULTI_BYTES / data.size())

@@ -9,6 +9,7 @@ import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ZnodeOp;
+import dev.store.raft.v1.ZnodeTxn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,15 +132,28 @@ public final class DiskSpace {
 
     private static boolean needsSpace(Command command) {
         if (command.hasZnode()) {
-            boolean small = command.getSerializedSize() <= SMALL_RECORD_BYTES;
-            return command.getZnode().getWrites().getTxnsList().stream()
+            List<ZnodeTxn> txns = command.getZnode().getWrites().getTxnsList();
+            long putBytes = txns.stream()
                     .flatMap(txn -> txn.getOpsList().stream())
-                    .anyMatch(op -> ZnodeGrowth.isPut(op) && !(small && isPartOfLock(op)));
+                    .filter(ZnodeGrowth::isPut)
+                    .mapToLong(ZnodeOp::getSerializedSize)
+                    .sum();
+            return putBytes > SMALL_RECORD_BYTES || txns.stream().anyMatch(DiskSpace::putsMoreThanItDeletes);
         }
         if (command.getArea() == Area.AREA_RECORDS && command.getSerializedSize() <= SMALL_RECORD_BYTES) {
             return false;
         }
         return command.hasPut() || (command.hasTxn() && puts(command.getTxn()));
+    }
+
+    /** A consumer that moves the items of a queue with a multi must be able to drain it. */
+    private static boolean putsMoreThanItDeletes(ZnodeTxn txn) {
+        return txn.getOpsList().stream()
+                        .filter(op -> ZnodeGrowth.isPut(op) && !isPartOfLock(op))
+                        .count()
+                > txn.getOpsList().stream()
+                        .filter(op -> op.getType() == ZnodeOp.Type.TYPE_DELETE)
+                        .count();
     }
 
     /** ZooKeeper's clients build locks and registrations from ephemeral nodes in containers. */

@@ -152,6 +152,10 @@ final class BatchApplier {
         return wallTimeMs;
     }
 
+    int featureLevel() {
+        return stamp.featureLevel;
+    }
+
     long leaseTimeMs() {
         return leaseTimeMs;
     }

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,8 @@ final class Mutation implements TxnEvaluator.Effects {
     private final Map<Long, Integer> attached = new TreeMap<>();
 
     private final Set<Long> withOtherKeys = new TreeSet<>();
+
+    private boolean limitsEachAttachment = true;
 
     /**
      * The metadata that all changes of a command share.
@@ -261,13 +264,31 @@ final class Mutation implements TxnEvaluator.Effects {
         if (!LeaseTable.isHealthRecord(scopedKey)) {
             withOtherKeys.add(leaseId);
         }
+        if (limitsEachAttachment) {
+            requireRoomOnLease(leaseId, lease, count);
+        }
+        budget.requireLeaseFits(leaseId, lease.attachedKeys() + count, scopedKey.size());
+    }
+
+    /** Makes changes whose order has no meaning, so that only their net effect must fit on each lease. */
+    void applyUnordered(Consumer<TxnEvaluator.Effects> writer) {
+        limitsEachAttachment = false;
+        writer.accept(this);
+        limitsEachAttachment = true;
+        attached.forEach((leaseId, count) -> {
+            if (count > 0) {
+                requireRoomOnLease(leaseId, existingLease(leaseId), count);
+            }
+        });
+    }
+
+    private static void requireRoomOnLease(long leaseId, LeaseState lease, int count) {
         if (lease.attachedKeys() + count > Limits.LEASE_KEYS) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,
                     "lease_id: " + leaseId + " has " + lease.attachedKeys() + " keys (expected: at most "
                             + Limits.LEASE_KEYS + " on one lease)");
         }
-        budget.requireLeaseFits(leaseId, lease.attachedKeys() + count, scopedKey.size());
     }
 
     private void change(ByteString key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {

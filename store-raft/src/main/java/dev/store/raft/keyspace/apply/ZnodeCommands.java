@@ -7,6 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.Put;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.mvcc.RecordSource;
@@ -127,7 +128,11 @@ final class ZnodeCommands {
             if (txn.getError() == 0) {
                 try {
                     Mutation mutation = batch.mutation(scope, command.getPrincipal());
-                    tree.writeTo(mutation);
+                    if (batch.featureLevel() >= FeatureLevel.IMPORT) {
+                        mutation.applyUnordered(tree::writeTo);
+                    } else {
+                        tree.writeTo(mutation);
+                    }
                     batch.commit(mutation);
                 } catch (StoreException e) {
                     if (i == 0) {

@@ -1,8 +1,11 @@
 package dev.store.raft.keyspace.znode;
 
+import dev.store.raft.v1.TokenHolder;
 import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeIdentity;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Evaluates ZooKeeper's ACLs. An ACL belongs to one node, and is not inherited. */
 public final class ZnodeAcls {
@@ -34,9 +37,40 @@ public final class ZnodeAcls {
         return granted;
     }
 
+    /**
+     * Whether an identity is a token that replaces the wanted one: it has the same principal, or all of its roles. Some of the
+     * roles are not enough, because tenants can share a role for a common path.
+     */
+    public static boolean replaces(ZnodeIdentity identity, ZnodeIdentity wanted) {
+        TokenHolder next = identity.getHolder();
+        TokenHolder first = wanted.getHolder();
+        return wanted.hasHolder()
+                && (next.getPrincipal().equals(first.getPrincipal())
+                        || (first.getRolesCount() > 0 && next.getRolesList().containsAll(first.getRolesList())));
+    }
+
+    /** Returns an ACL whose entries without a holder have that of the known identity with the same name, if there is one. */
+    public static List<ZnodeAcl> withHolders(List<ZnodeAcl> acl, List<ZnodeIdentity> known) {
+        Map<String, ZnodeIdentity> tokens = new TreeMap<>();
+        known.stream().filter(ZnodeIdentity::hasHolder).forEach(token -> tokens.put(token.getText(), token));
+        return acl.stream()
+                .map(entry -> {
+                    ZnodeIdentity named = entry.getIdentity();
+                    ZnodeIdentity token = named.hasHolder() ? null : tokens.get(named.getText());
+                    return token != null && hasSameName(token, named)
+                            ? entry.toBuilder().setIdentity(token).build()
+                            : entry;
+                })
+                .toList();
+    }
+
+    private static boolean hasSameName(ZnodeIdentity one, ZnodeIdentity other) {
+        return one.getScheme().equals(other.getScheme()) && one.getText().equals(other.getText());
+    }
+
     private static boolean matches(ZnodeIdentity identity, ZnodeIdentity wanted) {
         if (wanted.getIp().isEmpty()) {
-            return identity.equals(wanted);
+            return hasSameName(identity, wanted) || replaces(identity, wanted);
         }
         if (identity.getIp().size() != wanted.getIp().size()) {
             return false;

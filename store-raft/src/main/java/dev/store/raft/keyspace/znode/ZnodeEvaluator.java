@@ -4,6 +4,7 @@ import static dev.store.raft.keyspace.znode.ZnodeException.require;
 
 import dev.store.api.Limits;
 import dev.store.api.v1.ZnodeType;
+import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeIdentity;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeOpResult;
@@ -133,8 +134,12 @@ public final class ZnodeEvaluator {
     private Znode setAcl(ZnodeOp op) {
         Znode node = permitted(valid(op.getZnode()), ZnodeAcls.ADMIN);
         int version = requireVersion(op, node.value().getAversion());
-        Znode changed = node.with(
-                node.value().toBuilder().clearAcl().addAllAcl(op.getAclList()).setAversion(version + 1));
+        // A client that edits an ACL sends the other entries back without their holders, which it cannot see.
+        List<ZnodeAcl> acl = ZnodeAcls.withHolders(
+                op.getAclList(),
+                node.value().getAclList().stream().map(ZnodeAcl::getIdentity).toList());
+        Znode changed =
+                node.with(node.value().toBuilder().clearAcl().addAllAcl(acl).setAversion(version + 1));
         tree.set(op.getZnode(), changed);
         return changed;
     }

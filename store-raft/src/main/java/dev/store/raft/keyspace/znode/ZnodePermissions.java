@@ -43,14 +43,20 @@ public record ZnodePermissions(PermissionSet granted, String namespace) {
      * they create them, so a permission on any descendant is enough.
      */
     public void requireStat(String path) {
+        if (!allowsSomeBelow(AccessAction.ACCESS_ACTION_READ, path)) {
+            requireRead(path);
+        }
+    }
+
+    /** Whether a grant allows an action on at least one path below a node. */
+    public boolean allowsSomeBelow(AccessAction action, String path) {
         NameRange below = prefix(ZnodePaths.below(path));
         for (HeldGrant grant : granted.grants()) {
-            if (grant.appliesTo(AccessAction.ACCESS_ACTION_READ, KEYS, namespace)
-                    && grant.names().overlaps(below)) {
-                return;
+            if (grant.appliesTo(action, KEYS, namespace) && grant.names().overlaps(below)) {
+                return true;
             }
         }
-        requireRead(path);
+        return false;
     }
 
     /** Fails unless the caller may run all operations of a request. */

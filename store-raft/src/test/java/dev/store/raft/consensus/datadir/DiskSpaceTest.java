@@ -69,6 +69,12 @@ class DiskSpaceTest {
                     space.requireSpace(znode(ZnodeType.ZNODE_TYPE_EPHEMERAL));
                     space.requireSpace(
                             ZnodeOps.writes(1, 1, ZnodeOps.txn(ZnodeOps.op(ZnodeOp.Type.TYPE_DELETE, "/a"))));
+                    space.requireSpace(ZnodeOps.writes(
+                            1,
+                            1,
+                            ZnodeOps.txn(
+                                    ZnodeOps.op(ZnodeOp.Type.TYPE_DELETE, "/a"),
+                                    ZnodeOps.creation("/b", ZnodeType.ZNODE_TYPE_PERSISTENT))));
                 })
                 .doesNotThrowAnyException();
     }

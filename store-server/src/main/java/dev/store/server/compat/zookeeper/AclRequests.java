@@ -72,7 +72,9 @@ final class AclRequests {
             meant.forEach(identity -> stored.addAcl(entry.toBuilder().setIdentity(identity)));
             requireValid(!meant.isEmpty() && stored.getAclCount() <= Limits.ZNODE_ACL_ENTRIES);
         }
-        return stored.build();
+        // Some clients compute their own digest instead of using the scheme "auth".
+        List<ZnodeAcl> acl = ZnodeAcls.withHolders(stored.getAclList(), identities);
+        return stored.clearAcl().addAllAcl(acl).build();
     }
 
     private static ZnodeIdentity validated(ZnodeIdentity identity) {
@@ -117,6 +119,20 @@ final class AclRequests {
 
     private static void requireValid(boolean valid) {
         ZnodeException.require(valid, ZnodeError.INVALID_ACL);
+    }
+
+    /**
+     * Returns an ACL with the client's token in place of those that it replaces. A client that copies the ACL to another node
+     * would otherwise lock itself out.
+     */
+    static List<ZnodeAcl> withOwnToken(List<ZnodeAcl> stored, List<ZnodeIdentity> identities) {
+        return stored.stream()
+                .map(entry -> identities.stream()
+                        .filter(own -> ZnodeAcls.replaces(own, entry.getIdentity()))
+                        .findFirst()
+                        .map(own -> entry.toBuilder().setIdentity(own).build())
+                        .orElse(entry))
+                .toList();
     }
 
     /** A stored ACL as a client sees it. Only a client with the permission ADMIN sees the hashes of passwords. */

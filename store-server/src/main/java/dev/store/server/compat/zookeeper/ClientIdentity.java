@@ -4,11 +4,15 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.BuiltInRoles;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.znode.ZnodeAcls;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
+import dev.store.raft.v1.TokenHolder;
 import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeIdentity;
 import dev.store.server.core.auth.Authorizer;
@@ -26,6 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +46,7 @@ final class ClientIdentity {
     static final String TOKEN_USER = "store-token:";
 
     private final Authorizer authorizer;
+    private final IntSupplier featureLevel;
     private final Channel channel;
     private final Caller anonymous;
     private final Metadata headers = new Metadata();
@@ -48,13 +54,17 @@ final class ClientIdentity {
     private Caller caller;
     private @Nullable String certificate;
 
+    /** The digest of the token that the client has presented last. It is one of the identities. */
+    private @Nullable ZnodeIdentity token;
+
     /** The caller's permissions, and the table that they come from. */
     private @Nullable ZnodePermissions permissions;
 
     private @Nullable AccessTable permissionsTable;
 
-    ClientIdentity(Authorizer authorizer, Channel channel, String namespace) {
+    ClientIdentity(Authorizer authorizer, IntSupplier featureLevel, Channel channel, String namespace) {
         this.authorizer = authorizer;
+        this.featureLevel = featureLevel;
         this.channel = channel;
         // Without the zone of an IPv6 address.
         String address = ((InetSocketAddress) channel.remoteAddress())
@@ -70,8 +80,29 @@ final class ClientIdentity {
         return caller;
     }
 
+    /** The identities for ACLs. A valid token has its holder, with the current roles, once all members can evaluate that. */
     List<ZnodeIdentity> identities() {
-        return identities;
+        if (token == null
+                || caller.principal().isEmpty()
+                || featureLevel.getAsInt() < FeatureLevel.IMPORT
+                || !authorizer.isValid(caller)) {
+            return identities;
+        }
+        return identities.stream()
+                .map(own ->
+                        own.equals(token) ? own.toBuilder().setHolder(holder()).build() : own)
+                .toList();
+    }
+
+    /** Only a service token is replaced under another name. Unrelated tokens share the built-in roles. */
+    private TokenHolder holder() {
+        TokenHolder.Builder holder = TokenHolder.newBuilder().setPrincipal(caller.principal());
+        if (caller.principal().startsWith(AccessTable.TOKEN_PREFIX)) {
+            authorizer.table().rolesOf(caller).stream()
+                    .filter(role -> !BuiltInRoles.all().containsKey(role))
+                    .forEach(holder::addRoles);
+        }
+        return holder.build();
     }
 
     /** Authenticates the client certificate, if there is one. Call it once the TLS handshake is complete. */
@@ -83,23 +114,32 @@ final class ClientIdentity {
         certificate = ClientCertificateFilter.of(channel);
         // The CA of an identity provider may issue only that provider's identities.
         if (peer.ofCluster()) {
-            add(AclRequests.X509, peer.certificate().getSubjectX500Principal().getName());
+            add(identity(
+                    AclRequests.X509,
+                    peer.certificate().getSubjectX500Principal().getName()));
         }
         return authenticate("zookeeper.connect");
     }
 
-    /** Adds the identity of an auth request. Fails with {@code UNAUTHENTICATED} if the request is refused. */
+    /**
+     * Adds the identity of an auth request. Most programs have only one credential setting, so another digest can follow a token:
+     * {@code store-token:TOKEN:USER:PASSWORD}. Fails with {@code UNAUTHENTICATED} if the request is refused.
+     */
     CompletableFuture<Void> authenticate(Request.Auth auth) {
         boolean known = identities.stream().anyMatch(own -> own.getScheme().equals(auth.scheme()));
         if (!auth.scheme().equals(AclRequests.DIGEST)) {
             return known ? CompletableFuture.completedFuture(null) : refused("the scheme is not supported");
         }
         String credential = auth.credential().toStringUtf8();
-        String user = credential.split(":", 2)[0];
-        if (user.length() > AclRequests.IDENTITY_CHARACTERS / 2 || identities.size() >= Limits.ZOOKEEPER_IDENTITIES) {
+        String[] parts = credential.split(":", 3);
+        List<ZnodeIdentity> digests = isToken(auth) && parts.length == 3
+                ? List.of(digest(credential), digest(parts[2]))
+                : List.of(digest(credential));
+        if (digests.stream().anyMatch(digest -> AclRequests.user(digest).length() > AclRequests.IDENTITY_CHARACTERS / 2)
+                || identities.size() + digests.size() > Limits.ZOOKEEPER_IDENTITIES) {
             return refused("the user name is too long, or the connection has too many identities");
         }
-        add(AclRequests.DIGEST, user + ":" + sha1(credential));
+        digests.forEach(this::add);
         if (!isToken(auth)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -107,7 +147,8 @@ final class ClientIdentity {
             return refused("the token is too long");
         }
         headers.discardAll(Authorizer.AUTHORIZATION);
-        headers.put(Authorizer.AUTHORIZATION, credential.substring(TOKEN_USER.length()));
+        headers.put(Authorizer.AUTHORIZATION, parts[1]);
+        token = digests.get(0);
         return authenticate(OpCode.AUTH.method());
     }
 
@@ -126,9 +167,15 @@ final class ClientIdentity {
         return CompletableFuture.failedFuture(new StoreException(ErrorCode.UNAUTHENTICATED, reason));
     }
 
-    private void add(String scheme, String text) {
-        ZnodeIdentity identity =
-                ZnodeIdentity.newBuilder().setScheme(scheme).setText(text).build();
+    private static ZnodeIdentity digest(String credential) {
+        return identity(AclRequests.DIGEST, credential.split(":", 2)[0] + ":" + sha1(credential));
+    }
+
+    private static ZnodeIdentity identity(String scheme, String text) {
+        return ZnodeIdentity.newBuilder().setScheme(scheme).setText(text).build();
+    }
+
+    private void add(ZnodeIdentity identity) {
         identities = Stream.concat(identities.stream(), Stream.of(identity))
                 .distinct()
                 .toList();
@@ -165,6 +212,11 @@ final class ClientIdentity {
         return !isEnforced() || isGranted(granted -> granted.requireStat(path));
     }
 
+    /** Whether a node is an ancestor of paths that the caller may write. */
+    boolean mayWriteBelow(String path) {
+        return permissions().allowsSomeBelow(AccessAction.ACCESS_ACTION_WRITE, path);
+    }
+
     /** Whether a check passes at once. If not, {@link #authorize} decides. */
     boolean passes(Consumer<ZnodePermissions> check) {
         return authorizer.isAccessControlOff() || isGranted(check);
@@ -182,11 +234,12 @@ final class ClientIdentity {
 
     /** Whether a node's stored ACL gives the client one of these permission bits, or does not apply to it. */
     boolean isAllowed(String path, List<ZnodeAcl> acl, int bits) {
-        return (ZnodeAcls.granted(acl, identities) & bits) != 0
+        return acl.isEmpty()
+                || (ZnodeAcls.granted(acl, identities()) & bits) != 0
                 || (authorizer.isValid(caller) && permissions().isSuperUser(path));
     }
 
-    private boolean isEnforced() {
+    boolean isEnforced() {
         return authorizer.table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
     }
 

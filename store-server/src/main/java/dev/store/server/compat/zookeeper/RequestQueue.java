@@ -105,7 +105,7 @@ final class RequestQueue {
         } else if (!session.isStored() && request.op() != OpCode.CLOSE_SESSION && client.mayOpenSession()) {
             store(session, () -> {});
         } else if (!authorized && !client.passes(check(request))) {
-            await(client.authorize(request.op().method(), check(request)), done -> authorized = true, this::denied);
+            authorize(request);
         } else if (request.body() instanceof Request.Write write && write.ops().isEmpty()) {
             // An empty multi needs no permission, so it must not reach the log.
             respond(ZnodeError.OK, new JuteWriter().writeMultiEnd().toByteString());
@@ -115,6 +115,18 @@ final class RequestQueue {
             await(client.authenticate(auth), done -> authenticated(session), failure -> authFailed(auth, failure));
         } else {
             serveOther(request, session);
+        }
+    }
+
+    /** Decides on a request that this member's permissions do not allow. A probe is not reported as a denial, in any mode. */
+    private void authorize(Request request) {
+        ZnodeError expected = StartupProbes.error(request, client, shared.tree());
+        if (expected == null) {
+            await(client.authorize(request.op().method(), check(request)), done -> authorized = true, this::denied);
+        } else if (client.isEnforced()) {
+            respond(expected, ByteString.EMPTY);
+        } else {
+            authorized = true;
         }
     }
 
@@ -235,7 +247,8 @@ final class RequestQueue {
     }
 
     private void logAclDenial(Request request, String path) {
-        String reason = request.op().title() + " of " + path + " is not allowed by the ACL of the node or its parent";
+        String reason = request.op().title() + " of " + path + " is not allowed by the ACL of the node or its parent"
+                + "; to present a digest with a token, use " + ClientIdentity.TOKEN_USER + "TOKEN:USER:PASSWORD";
         shared.refusals().log("denied a request by an ACL", client.caller(), reason);
     }
 

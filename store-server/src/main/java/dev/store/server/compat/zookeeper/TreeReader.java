@@ -118,7 +118,7 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection,
 
     private void getAcl(String path, JuteWriter out) {
         Znode node = readable(path, ZnodeAcls.READ | ZnodeAcls.ADMIN);
-        List<ZnodeAcl> stored = node.value().getAclList();
+        List<ZnodeAcl> stored = AclRequests.withOwnToken(node.value().getAclList(), client.identities());
         List<ZnodeAcl> acl = AclRequests.shown(stored, client.isAllowed(path, stored, ZnodeAcls.ADMIN));
         out.writeInt(acl.size());
         acl.forEach(entry -> out.writeInt(entry.getPermissions())

@@ -63,7 +63,7 @@ final class WriteBatch {
             if (!(request.body() instanceof Request.Write write) || requests.size() == (alone ? 1 : MAX_REQUESTS)) {
                 break;
             }
-            ZnodeTxn txn = AclRequests.resolve(write.txn(), client.identities());
+            ZnodeTxn txn = AclRequests.resolve(write.txn(), writes.getIdentitiesList());
             bytes += txn.getSerializedSize();
             if (!requests.isEmpty() && (bytes > MAX_BYTES || !permitted.test(request))) {
                 break;

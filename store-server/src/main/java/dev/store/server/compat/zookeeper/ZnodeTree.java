@@ -8,7 +8,6 @@ import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.keyspace.znode.ZnodeKeys;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.SessionRecord;
@@ -156,7 +155,7 @@ final class ZnodeTree implements RecordView {
     @Override
     public synchronized boolean needsMemory(Command command) {
         Znodes present = nodes;
-        return ZnodeGrowth.of(command.getZnode(), present::find).bytes() > 0;
+        return !ZnodeMemory.passesWhenFull(command.getZnode(), present::find, memory);
     }
 
     /** Watches cannot be told what a reload skips, so their clients reconnect and set them again. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.znode.Znode;
 import dev.store.raft.keyspace.znode.ZnodePaths;
-import dev.store.raft.v1.ZnodeAcl;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes of the tree in memory. The monitor of the {@link ZnodeTree} guards it. */
 final class Znodes {
-    /** The memory of a node besides its path and record. */
-    private static final int NODE_BYTES = 400;
-
-    private static final int ACL_ENTRY_BYTES = 200;
     private static final ByteString NO_CHILDREN = new JuteWriter().writeInt(0).toByteString();
 
     private final Map<String, Entry> byPath = new HashMap<>();
@@ -135,7 +130,7 @@ final class Znodes {
         } else {
             entry.node = node;
         }
-        heldBytes += bytes(path, node);
+        heldBytes += ZnodeMemory.bytes(path, node.value());
         switch (node.value().getMode()) {
             case ZNODE_TYPE_EPHEMERAL ->
                 ephemerals.computeIfAbsent(node.owner(), id -> new HashSet<>(2)).add(path);
@@ -145,7 +140,7 @@ final class Znodes {
     }
 
     private void unindex(String path, Znode node) {
-        heldBytes -= bytes(path, node);
+        heldBytes -= ZnodeMemory.bytes(path, node.value());
         expirable.remove(path);
         ephemerals.computeIfPresent(node.owner(), (id, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
     }
@@ -168,14 +163,5 @@ final class Znodes {
         }
         parent.children = names.isEmpty() ? null : names;
         parent.listing = null;
-    }
-
-    /** The name is also held in the parent's set and listing. */
-    private static long bytes(String path, Znode node) {
-        long aclBytes = 0;
-        for (ZnodeAcl entry : node.value().getAclList()) {
-            aclBytes += ACL_ENTRY_BYTES + entry.getSerializedSize();
-        }
-        return NODE_BYTES + 4L * path.length() + node.value().getSerializedSize() + aclBytes;
     }
 }

@@ -35,6 +35,7 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -48,6 +49,7 @@ import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -241,6 +243,85 @@ class ZooKeeperAccessTest {
     }
 
     @Test
+    void aTokensAclsPassToTokensWithAllItsRolesAndToNoOthers() throws Exception {
+        permissions
+                .role("cart")
+                .role("till")
+                .token("cart1", "cart", "shop")
+                .token("cart2", "cart", "reader", "shop")
+                .token("till", "shop", "till");
+        try (ZooKeeperClient first = as("cart1")) {
+            first.create("/teams/shop/auth", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            first.create(
+                    "/teams/shop/computed",
+                    null,
+                    only("store-token:" + TestAccessControl.secret("cart1")),
+                    CreateMode.PERSISTENT);
+        }
+        permissions.revoke("cart1");
+        root.setACL("/teams/shop/auth", root.getACL("/teams/shop/auth", null), -1);
+
+        try (ZooKeeperClient second = as("cart2");
+                ZooKeeperClient other = as("till")) {
+            second.create("/teams/shop/copied", null, second.getACL("/teams/shop/auth", null), CreateMode.PERSISTENT);
+            for (String path : List.of("/teams/shop/auth", "/teams/shop/computed", "/teams/shop/copied")) {
+                assertOnlyFirstHasAccess(second, other, path);
+            }
+        }
+    }
+
+    @Test
+    void aBuiltInRoleSharesNoAclsButTheNameOfATokenDoes() throws Exception {
+        permissions.token("writer1", "writer").token("writer2", "writer");
+        // The appended digest gives this client another credential, and so another hash.
+        try (ZooKeeperClient first = as("writer1:any:thing");
+                ZooKeeperClient second = as("writer1");
+                ZooKeeperClient other = as("writer2")) {
+            first.create("/written", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+
+            assertOnlyFirstHasAccess(second, other, "/written");
+        }
+    }
+
+    @Test
+    void oneCredentialHoldsATokenAndAnEarlierDigest() throws Exception {
+        for (String earlier : List.of("app:pass:word", "store-token:revoked")) {
+            String path = root.create("/teams/shop/migrated", null, only(earlier), CreateMode.PERSISTENT_SEQUENTIAL);
+            try (ZooKeeperClient right = as("shop:" + earlier);
+                    ZooKeeperClient wrong = as("shop:" + earlier + "?")) {
+                assertOnlyFirstHasAccess(right, wrong, path);
+            }
+        }
+    }
+
+    private static List<ACL> only(String credential) throws Exception {
+        return new ArrayList<>(List.of(
+                new ACL(ZooDefs.Perms.ALL, new Id("digest", DigestAuthenticationProvider.generateDigest(credential)))));
+    }
+
+    private static void assertOnlyFirstHasAccess(ZooKeeperClient allowed, ZooKeeperClient denied, String path)
+            throws Exception {
+        allowed.setData(path, new byte[0], -1);
+        assertThat(allowed.text(path)).isEmpty();
+        assertThatThrownBy(() -> denied.text(path)).isInstanceOf(KeeperException.NoAuthException.class);
+        assertThatThrownBy(() -> denied.setData(path, null, -1)).isInstanceOf(KeeperException.NoAuthException.class);
+    }
+
+    @Test
+    void theProbesOfAStartingClientGetTheirUsualErrorsAndRevealNothing() throws Exception {
+        root.create("/keeper", "");
+        root.create("/keeper/theirs", "secret");
+        try (ZooKeeperClient shop = as("shop")) {
+            assertThatThrownBy(() -> shop.create("/teams", "")).isInstanceOf(KeeperException.NodeExistsException.class);
+            for (String path : List.of("/keeper/feature_flags", "/keeper/theirs")) {
+                assertThatThrownBy(() -> shop.text(path)).isInstanceOf(KeeperException.NoNodeException.class);
+                assertThatThrownBy(() -> shop.create(path, "")).isInstanceOf(KeeperException.NoAuthException.class);
+            }
+        }
+        assertThat(root.text("/keeper/theirs")).isEqualTo("secret");
+    }
+
+    @Test
     void noTlsRecordHoldsMoreThanOneFrame() throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, ca.ca().toTrustManagerFactory().getTrustManagers(), null);
@@ -263,6 +344,7 @@ class ZooKeeperAccessTest {
         try (ZooKeeperClient shop = as("shop")) {
             shop.create("/teams/shop/full", "12345");
             shop.create("/teams/shop/spare", "");
+            shop.create("/teams/shop/todo", "12345");
             limit(Quota.newBuilder().setKeys(1).setBytes(1).setWatches(1));
             // The usage is counted in the background.
             TestCluster.await(
@@ -275,6 +357,9 @@ class ZooKeeperAccessTest {
                     .isEqualTo(1);
             assertThatThrownBy(() -> shop.create("/teams/shop/full", ""))
                     .isInstanceOf(KeeperException.NodeExistsException.class);
+            shop.multi(List.of(
+                    Op.create("/teams/shop/done", new byte[5], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+                    Op.delete("/teams/shop/todo", -1)));
             shop.exists("/teams/shop/full", true);
             assertThat(isRefused(() -> shop.exists("/teams/shop/spare", true))).isTrue();
             shop.delete("/teams/shop/full", -1);
