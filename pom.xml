@@ -82,6 +82,7 @@
     <jwt.version>10.11.1</jwt.version>
     <tink.version>1.24.0</tink.version>
     <s3-client.version>0.1.24</s3-client.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <oidc.version>11.39</oidc.version>
     <prometheus.version>1.5.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -361,6 +362,30 @@
         <groupId>com.github.davidmoten</groupId>
         <artifactId>aws-lightweight-client-java</artifactId>
         <version>${s3-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

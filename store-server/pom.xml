@@ -139,10 +139,19 @@
       <groupId>com.google.crypto.tink</groupId>
       <artifactId>tink</artifactId>
     </dependency>
-    <!-- Signs and retries the requests of a backup to S3. -->
+    <!-- Signs the requests of a backup to S3. -->
     <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>aws-lightweight-client-java</artifactId>
+    </dependency>
+    <!-- Role credentials and Amazon's endpoints, over the JDK's HTTP client. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
     </dependency>
     <!-- The client side of OpenID Connect, for sign-in. -->
     <dependency>

@@ -51,6 +51,11 @@ masterKey:
   # store config key add master.key; kubectl create secret generic store-master-key --from-file=master.key
   secretName: ""
 
+# The members' service account.
+serviceAccount:
+  # For example, the role of a continuous backup: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/store-backup"}
+  annotations: {}
+
 # Authentication of pods by their service-account tokens. The backup and the sync need it.
 serviceAccountTokens:
   enabled: true

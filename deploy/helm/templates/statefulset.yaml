@@ -14,6 +14,9 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "store.metadata" (list . "" "member") | nindent 2 }}
+  {{- with dig "serviceAccount" "annotations" dict .Values.AsMap }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 # Members use their token only to read the API server's signing keys, which needs no RBAC role.
 automountServiceAccountToken: {{ .Values.serviceAccountTokens.enabled }}
 ---

@@ -1,49 +1,24 @@
 package dev.store.server.service.backup;
 
 import com.github.davidmoten.aws.lw.client.Credentials;
-import dev.store.api.files.FileAccess;
-import dev.store.api.files.InputFiles;
+import dev.store.server.settings.BackupSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Reads {@code backup.s3-credentials-file}: one profile of an AWS credentials file, or the same names as environment variables. */
-final class S3Credentials {
+/** The one source of credentials that {@code backup.s3-credentials} names. No error quotes a credential. */
+interface S3Credentials {
 
-    private static final int MAX_BYTES = 16 << 10;
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("(?im)^[ \\t\\uFEFF]*(?:export )?aws_(\\w+)[ \\t]*=[ \\t]*[\"']?([!-~&&[^\"']]+)");
-
-    private S3Credentials() {}
-
-    /** An error never quotes the content. */
-    static Credentials read(Path file) throws IOException {
-        String setting = "backup.s3-credentials-file " + file + ": ";
-        Matcher assignment;
-        try {
-            assignment = ASSIGNMENT.matcher(new String(InputFiles.read(file, MAX_BYTES), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new IOException(setting + FileAccess.readFailure(e), e);
-        }
-        Map<String, String> values = new HashMap<>();
-        while (assignment.find()) {
-            if (values.put(assignment.group(1).toLowerCase(Locale.ROOT), assignment.group(2)) != null) {
-                throw new IOException(setting + "has several profiles (expected: one)");
-            }
-        }
-        String id = values.get("access_key_id");
-        String secret = values.get("secret_access_key");
-        String token = values.get("session_token");
-        if (id == null || secret == null) {
-            throw new IOException(
-                    setting
-                            + "has no credentials (expected: the lines aws_access_key_id=... and aws_secret_access_key=..., in UTF-8)");
-        }
-        return token == null ? Credentials.of(id, secret) : Credentials.of(id, secret, token);
+    static S3Credentials of(BackupSettings.S3 settings) {
+        return settings.credentials() == BackupSettings.CredentialSource.FILE
+                ? new FileCredentials(settings.credentialsFile().orElseThrow())
+                : new RoleCredentials(settings);
     }
+
+    /** Returns the credentials for one request. */
+    Credentials get() throws IOException;
+
+    /** Drops cached credentials that the server has rejected. Returns whether the source issues new ones. */
+    boolean discard();
+
+    /** The setting that an operator should check if the server rejects the credentials. */
+    String setting();
 }

@@ -4,25 +4,30 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
-import com.github.davidmoten.aws.lw.client.xml.XmlElement;
+import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import dev.store.server.settings.BackupSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Base64;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
 
-/** A {@link Target} in an S3-compatible bucket, with path-style URLs. It contacts only its endpoint, and discovers no credentials. */
+/**
+ * A {@link Target} in an S3-compatible bucket. It sends a request once, and leaves retries to the caller. Only the later pages of a
+ * listing are repeated here, because the caller would have to start at the first page again.
+ */
 final class S3Target implements Target {
 
-    private static final Pattern ERROR_CODE = Pattern.compile("<Code>(\\w{1,80})</Code>");
     private static final int MAX_PAGES = 10_000;
+    private static final Duration PAGE_RETRY_TIME = Duration.ofSeconds(10);
 
-    private final BackupSettings.S3 settings;
+    private final String region;
+    private final S3Credentials credentials;
     private final S3Transport transport;
     private final String bucketUrl;
     private final String prefix;
@@ -32,17 +37,23 @@ final class S3Target implements Target {
         return new S3Target(settings.target(), settings.s3());
     }
 
-    private S3Target(String target, BackupSettings.S3 settings) {
+    S3Target(String target, BackupSettings.S3 settings) {
         String[] bucketAndPrefix = withSlash(target).substring("s3://".length()).split("/", 2);
-        String endpoint = settings.endpoint().isEmpty()
-                ? "https://s3." + settings.region() + ".amazonaws.com"
-                : settings.endpoint();
-        this.settings = settings;
+        this.region = settings.region();
+        this.credentials = S3Credentials.of(settings);
         this.transport = new S3Transport(settings.caFile());
-        // The signature covers the Host header, from which Java omits a default port.
-        this.bucketUrl =
-                withSlash(endpoint).replaceFirst("^(https:.*):443/$|^(http:.*):80/$", "$1$2/") + bucketAndPrefix[0];
+        this.bucketUrl = bucketUrl(bucketAndPrefix[0], settings);
         this.prefix = bucketAndPrefix[1];
+    }
+
+    static String bucketUrl(String bucket, BackupSettings.S3 settings) {
+        String endpoint = settings.endpoint().isEmpty()
+                ? "https://s3." + settings.region() + "."
+                        + PartitionMetadata.of(Region.of(settings.region())).dnsSuffix()
+                : settings.endpoint();
+        // The signature covers the Host header, from which Java omits a default port.
+        String server = withSlash(endpoint).replaceFirst("^(https:.*):443/$|^(http:.*):80/$", "$1$2/");
+        return settings.virtualHosted() ? server.replace("://", "://" + bucket + ".") : server + bucket;
     }
 
     private static String withSlash(String url) {
@@ -54,105 +65,118 @@ final class S3Target implements Target {
     public void put(String path, byte[] content) throws IOException {
         String md5 = Base64.getEncoder()
                 .encodeToString(Hashing.md5().hashBytes(content).asBytes());
-        if (send(
-                        "write to",
+        String action = "write " + path + " to";
+        check(
+                action,
+                send(
+                        action,
                         object(path)
                                 .method(HttpMethod.PUT)
                                 .header("Content-MD5", md5)
-                                .requestBody(content))
-                == null) {
-            throw new IOException("cannot write to " + bucketUrl + ": NoSuchKey");
-        }
+                                .requestBody(content)));
     }
 
     @Override
     public byte @Nullable [] get(String path) throws IOException {
-        return send("read from", object(path));
+        String action = "read " + path + " from";
+        S3Response response = send(action, object(path));
+        if (response.isMissingObject()) {
+            return null;
+        }
+        check(action, response);
+        return response.body();
     }
 
     @Override
     public void delete(String path) throws IOException {
-        var unused = send("delete from", object(path).method(HttpMethod.DELETE));
+        String action = "delete " + path + " from";
+        S3Response response = send(action, object(path).method(HttpMethod.DELETE));
+        if (!response.isMissingObject()) {
+            check(action, response);
+        }
     }
 
     @Override
     public void list(String directory, ObjLongConsumer<String> visitor) throws IOException {
         String parent = prefix + directory;
-        String token = "";
-        for (int pages = 0; pages < MAX_PAGES; pages++) {
-            XmlElement page = page(parent, token);
-            for (XmlElement object : page.childrenWithName("Contents")) {
-                visitor.accept(
-                        object.content("Key").substring(parent.length()), Long.parseLong(object.content("Size")));
-            }
-            for (XmlElement child : page.childrenWithName("CommonPrefixes")) {
-                visitor.accept(child.content("Prefix").substring(parent.length()), 0);
-            }
-            if (!page.content("IsTruncated").equals("true")) {
+        S3Page page = page(parent, S3Page.FIRST);
+        for (int pages = 1; pages <= MAX_PAGES; pages++) {
+            page.sizes().forEach(visitor::accept);
+            if (page.next().isEmpty()) {
                 return;
             }
-            token = page.content("NextContinuationToken");
+            page = laterPage(parent, page.next());
         }
-        throw new IOException("cannot list " + bucketUrl + ": more than " + MAX_PAGES + " pages");
+        throw new Refused(failed("list") + "more than " + MAX_PAGES + " pages");
     }
 
-    private XmlElement page(String parent, String token) throws IOException {
-        Request request = request(bucketUrl).query("list-type", "2").query("delimiter", "/");
-        request = parent.isEmpty() ? request : request.query("prefix", parent);
-        byte[] body = send("list", token.isEmpty() ? request : request.query("continuation-token", token));
-        String text = body == null ? "" : new String(body, StandardCharsets.UTF_8);
-        if (!text.contains("<ListBucketResult")) {
-            throw new IOException(bucketUrl + " did not respond like an S3 server; check backup.s3-endpoint");
+    private S3Page laterPage(String parent, Map<String, String> position) throws IOException {
+        long start = System.nanoTime();
+        for (long pauseMillis = 100; ; pauseMillis *= 2) {
+            try {
+                return page(parent, position);
+            } catch (IOException e) {
+                if (e instanceof Refused || System.nanoTime() - start > PAGE_RETRY_TIME.toNanos()) {
+                    throw e;
+                }
+            }
+            try {
+                Thread.sleep(pauseMillis);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException(failed("list") + "interrupted");
+            }
         }
-        return XmlElement.parse(text);
+    }
+
+    private S3Page page(String parent, Map<String, String> position) throws IOException {
+        Request request = request(bucketUrl).query("delimiter", "/");
+        position.forEach(request::query);
+        S3Response response = send("list", parent.isEmpty() ? request : request.query("prefix", parent));
+        if (position.equals(S3Page.FIRST) && response.isUnsupported()) {
+            return page(parent, S3Page.FIRST_OF_VERSION_1);
+        }
+        check("list", response);
+        return S3Page.parse(response.text(), parent, position, failed("list"));
     }
 
     private Request object(String path) throws IOException {
-        return request(bucketUrl + "/" + prefix + path);
+        return request(withSlash(bucketUrl) + prefix + path);
     }
 
     private Request request(String url) throws IOException {
         return Client.s3()
-                .region(settings.region())
-                .credentials(S3Credentials.read(settings.credentialsFile().orElseThrow()))
+                .region(region)
+                .credentials(credentials.get())
                 .httpClient(transport)
-                .retryMaxAttempts(3)
+                .retryMaxAttempts(1)
                 .build()
                 .url(url);
     }
 
-    /** Returns the response's body; null if the object does not exist. */
-    private byte @Nullable [] send(String action, Request request) throws IOException {
-        String failed = "cannot " + action + " " + bucketUrl + ": ";
-        int status;
-        byte[] body;
+    private S3Response send(String action, Request request) throws IOException {
         try (ResponseInputStream response = request.responseInputStream()) {
-            status = response.statusCode();
-            body = response.readAllBytes();
+            return new S3Response(response.statusCode(), response.readAllBytes());
         } catch (RuntimeException e) {
-            throw new IOException(
-                    failed + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+            // The library wraps the transport's exception.
+            Throwable cause = Throwables.getCausalChain(e).stream()
+                    .filter(IOException.class::isInstance)
+                    .findFirst()
+                    .orElse(e);
+            String message = failed(action) + cause.getMessage();
+            throw cause instanceof Refused ? new Refused(message) : new IOException(message, e);
         }
-        if (status / 100 == 2) {
-            return body;
-        }
-        // Only the code is shown, because the rest of an error can quote the access key and the signature.
-        Matcher error = ERROR_CODE.matcher(new String(body, StandardCharsets.UTF_8));
-        String code = error.find() ? error.group(1) : "";
-        if (code.equals("NoSuchKey")) {
-            return null;
-        }
-        throw new IOException(failed + ("status " + status + " " + code).strip() + advice(code));
     }
 
-    private static String advice(String code) {
-        return switch (code) {
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken" -> "; check backup.s3-credentials-file";
-            case "AccessDenied" -> "; the credentials need permission to list, read, write and delete";
-            case "PermanentRedirect", "AuthorizationHeaderMalformed" -> "; check backup.s3-region";
-            case "NoSuchBucket" -> "; create the bucket, or correct backup.target";
-            case "" -> "; check backup.s3-endpoint";
-            default -> "";
-        };
+    private void check(String action, S3Response response) throws IOException {
+        if (!response.isSuccess()) {
+            boolean renewable = response.rejectsCredentials() && credentials.discard();
+            String message = failed(action) + response.describe(credentials.setting());
+            throw renewable || response.isTemporary() ? new IOException(message) : new Refused(message);
+        }
+    }
+
+    private String failed(String action) {
+        return "cannot " + action + " " + bucketUrl + ": ";
     }
 }

@@ -1,10 +1,12 @@
 package dev.store.server.service.backup;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import dev.store.api.tls.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URL;
@@ -12,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +70,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
                 request.build(),
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(bytes -> {
                     if (received.size() > Target.MAX_OBJECT_BYTES) {
-                        throw new IllegalStateException("the response is too large");
+                        throw new UncheckedIOException(new Target.Refused("the response is too large"));
                     }
                     received.write(bytes, 0, bytes.length);
                 }))));
@@ -80,7 +83,7 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
         try {
             return exchange.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(describe(Objects.requireNonNullElse(e.getCause(), e)), e);
+            throw classify(Objects.requireNonNullElse(e.getCause(), e));
         } catch (TimeoutException e) {
             exchange.cancel(true);
             throw new IOException("no response within " + TIMEOUT_SECONDS + " s", e);
@@ -91,12 +94,26 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
         }
     }
 
-    private static String describe(Throwable failure) {
-        if (failure instanceof ConnectException) {
-            return "the host is unknown or refuses connections; check backup.s3-endpoint";
+    private static IOException classify(Throwable failure) {
+        if (Throwables.getRootCause(failure) instanceof Target.Refused refused) {
+            return refused;
         }
-        return failure instanceof SSLException
-                ? "TLS failed; check backup.s3-ca-file and the scheme of backup.s3-endpoint: " + failure.getMessage()
-                : failure.toString();
+        if (isTlsMisconfigured(failure)) {
+            return new Target.Refused("TLS failed; check backup.s3-ca-file and the scheme of backup.s3-endpoint: "
+                    + failure.getMessage());
+        }
+        return new IOException(
+                failure instanceof ConnectException
+                        ? "the host is unknown or refuses connections; check backup.s3-endpoint"
+                        : failure.toString(),
+                failure);
+    }
+
+    /** Whether the server has a bad certificate or no TLS. Java also reports a reset during the handshake as an SSLException. */
+    static boolean isTlsMisconfigured(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof CertificateException
+                        || (cause instanceof SSLException
+                                && String.valueOf(cause.getMessage()).contains("plaintext")));
     }
 }

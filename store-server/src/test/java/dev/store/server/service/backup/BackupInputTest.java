@@ -93,10 +93,10 @@ class BackupInputTest {
         String profile =
                 "[default]\r\naws_access_key_id = id\r\n# aws_secret_access_key = old\r\naws_secret_access_key = s/+=\r\n";
         for (String text : List.of(profile, "\uFEFFexport AWS_SECRET_ACCESS_KEY=\"s/+=\"\nAWS_ACCESS_KEY_ID=id")) {
-            assertThat(S3Credentials.read(Files.writeString(file, text)).secretKey())
+            assertThat(FileCredentials.read(Files.writeString(file, text)).secretKey())
                     .isEqualTo("s/+=");
         }
-        assertThatThrownBy(() -> S3Credentials.read(Files.writeString(file, profile + profile)))
+        assertThatThrownBy(() -> FileCredentials.read(Files.writeString(file, profile + profile)))
                 .hasMessageContaining("several profiles");
     }
 
@@ -111,7 +111,7 @@ class BackupInputTest {
                 text -> {
                     new Catalog().add(text, 100);
                     try {
-                        S3Credentials.read(
+                        FileCredentials.read(
                                 Files.write(directory.resolve("fuzzed"), text.getBytes(StandardCharsets.UTF_8)));
                     } catch (IOException e) {
                         assertThat(e).hasMessageContaining("(expected:");

@@ -90,6 +90,11 @@ class ChartValuesIT {
     }
 
     @Test
+    void onlyTheMembersAccountGetsTheRoleOfTheBackup() {
+        assertThat(render("serviceAccount.annotations.role-arn=backup")).containsOnlyOnce(" role-arn: backup");
+    }
+
+    @Test
     void chosenIssuerStaysAndPublicKeysGetNoToken() {
         assertThat(render("serviceAccountTokens.issuer=https://oidc.example,serviceAccountTokens.publicKeys=true"))
                 .contains("issuer: https://oidc.example")
