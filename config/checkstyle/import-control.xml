@@ -95,6 +95,7 @@
       <subpackage name="discovery"><allow pkg="dev.store.server.service.discovery"/></subpackage>
       <subpackage name="kv"><allow pkg="dev.store.server.service.kv"/></subpackage>
       <subpackage name="events"><allow pkg="dev.store.server.service.events"/></subpackage>
+      <subpackage name="imports"><allow pkg="dev.store.server.service.imports"/></subpackage>
       <subpackage name="locks"><allow pkg="dev.store.server.service.locks"/></subpackage>
       <subpackage name="maintenance"><allow pkg="dev.store.server.service.maintenance"/></subpackage>
       <subpackage name="quota"><allow pkg="dev.store.server.service.quota"/></subpackage>

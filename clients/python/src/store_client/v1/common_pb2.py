@@ -13,7 +13,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/common.proto\x12\x08store.v1\"Y\n\x0bKeySelector\x12\r\n\x03key\x18\x01 \x01(\x0cH\x00\x12\x10\n\x06prefix\x18\x02 \x01(\x0cH\x00\x12!\n\x04span\x18\x03 \x01(\x0b\x32\x11.store.v1.KeySpanH\x00\x42\x06\n\x04kind\"%\n\x07KeySpan\x12\r\n\x05start\x18\x01 \x01(\x0c\x12\x0b\n\x03\x65nd\x18\x02 \x01(\x0c\"\xbc\x01\n\x08KeyValue\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\r\n\x05value\x18\x02 \x01(\x0c\x12\x17\n\x0f\x63reate_revision\x18\x03 \x01(\x03\x12\x14\n\x0cmod_revision\x18\x04 \x01(\x03\x12\x0f\n\x07version\x18\x05 \x01(\x03\x12\x10\n\x08lease_id\x18\x06 \x01(\x03\x12\x15\n\rcreated_at_ms\x18\x07 \x01(\x03\x12\x16\n\x0emodified_at_ms\x18\x08 \x01(\x03\x12\x13\n\x0bmodified_by\x18\t \x01(\t\"q\n\x0eResponseHeader\x12\x12\n\ncluster_id\x18\x01 \x01(\x06\x12\x11\n\tmember_id\x18\x02 \x01(\x06\x12\x10\n\x08revision\x18\x03 \x01(\x03\x12\x11\n\traft_term\x18\x04 \x01(\x03\x12\x13\n\x0b\x66rom_leader\x18\x05 \x01(\x08\"X\n\x0bReadOptions\x12.\n\x0b\x63onsistency\x18\x01 \x01(\x0e\x32\x19.store.v1.ReadConsistency\x12\x19\n\x11\x61t_least_revision\x18\x02 \x01(\x03\"(\n\tLockGuard\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\r\n\x05token\x18\x02 \x01(\x03\"N\n\x0bOperationId\x12\x11\n\tclient_id\x18\x01 \x01(\x06\x12\x10\n\x08sequence\x18\x02 \x01(\x04\x12\x1a\n\x12\x61\x63knowledged_below\x18\x03 \x01(\x04*W\n\x0fReadConsistency\x12!\n\x1dREAD_CONSISTENCY_LINEARIZABLE\x10\x00\x12!\n\x1dREAD_CONSISTENCY_SERIALIZABLE\x10\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/common.proto\x12\x08store.v1\"Y\n\x0bKeySelector\x12\r\n\x03key\x18\x01 \x01(\x0cH\x00\x12\x10\n\x06prefix\x18\x02 \x01(\x0cH\x00\x12!\n\x04span\x18\x03 \x01(\x0b\x32\x11.store.v1.KeySpanH\x00\x42\x06\n\x04kind\"%\n\x07KeySpan\x12\r\n\x05start\x18\x01 \x01(\x0c\x12\x0b\n\x03\x65nd\x18\x02 \x01(\x0c\"\xee\x01\n\x08KeyValue\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\r\n\x05value\x18\x02 \x01(\x0c\x12\x17\n\x0f\x63reate_revision\x18\x03 \x01(\x03\x12\x14\n\x0cmod_revision\x18\x04 \x01(\x03\x12\x0f\n\x07version\x18\x05 \x01(\x03\x12\x10\n\x08lease_id\x18\x06 \x01(\x03\x12\x15\n\rcreated_at_ms\x18\x07 \x01(\x03\x12\x16\n\x0emodified_at_ms\x18\x08 \x01(\x03\x12\x13\n\x0bmodified_by\x18\t \x01(\t\x12\x1c\n\x0fimport_revision\x18\n \x01(\x03H\x00\x88\x01\x01\x42\x12\n\x10_import_revision\"q\n\x0eResponseHeader\x12\x12\n\ncluster_id\x18\x01 \x01(\x06\x12\x11\n\tmember_id\x18\x02 \x01(\x06\x12\x10\n\x08revision\x18\x03 \x01(\x03\x12\x11\n\traft_term\x18\x04 \x01(\x03\x12\x13\n\x0b\x66rom_leader\x18\x05 \x01(\x08\"X\n\x0bReadOptions\x12.\n\x0b\x63onsistency\x18\x01 \x01(\x0e\x32\x19.store.v1.ReadConsistency\x12\x19\n\x11\x61t_least_revision\x18\x02 \x01(\x03\"(\n\tLockGuard\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\r\n\x05token\x18\x02 \x01(\x03\"N\n\x0bOperationId\x12\x11\n\tclient_id\x18\x01 \x01(\x06\x12\x10\n\x08sequence\x18\x02 \x01(\x04\x12\x1a\n\x12\x61\x63knowledged_below\x18\x03 \x01(\x04*W\n\x0fReadConsistency\x12!\n\x1dREAD_CONSISTENCY_LINEARIZABLE\x10\x00\x12!\n\x1dREAD_CONSISTENCY_SERIALIZABLE\x10\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.common_pb2', globals())
@@ -21,20 +21,20 @@ if _descriptor._USE_C_DESCRIPTORS == False:
 
   DESCRIPTOR._options = None
   DESCRIPTOR._serialized_options = b'\n\020dev.store.api.v1P\001'
-  _READCONSISTENCY._serialized_start=683
-  _READCONSISTENCY._serialized_end=770
+  _READCONSISTENCY._serialized_start=733
+  _READCONSISTENCY._serialized_end=820
   _KEYSELECTOR._serialized_start=35
   _KEYSELECTOR._serialized_end=124
   _KEYSPAN._serialized_start=126
   _KEYSPAN._serialized_end=163
   _KEYVALUE._serialized_start=166
-  _KEYVALUE._serialized_end=354
-  _RESPONSEHEADER._serialized_start=356
-  _RESPONSEHEADER._serialized_end=469
-  _READOPTIONS._serialized_start=471
-  _READOPTIONS._serialized_end=559
-  _LOCKGUARD._serialized_start=561
-  _LOCKGUARD._serialized_end=601
-  _OPERATIONID._serialized_start=603
-  _OPERATIONID._serialized_end=681
+  _KEYVALUE._serialized_end=404
+  _RESPONSEHEADER._serialized_start=406
+  _RESPONSEHEADER._serialized_end=519
+  _READOPTIONS._serialized_start=521
+  _READOPTIONS._serialized_end=609
+  _LOCKGUARD._serialized_start=611
+  _LOCKGUARD._serialized_end=651
+  _OPERATIONID._serialized_start=653
+  _OPERATIONID._serialized_end=731
 # @@protoc_insertion_point(module_scope)

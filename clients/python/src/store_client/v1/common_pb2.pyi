@@ -120,6 +120,7 @@ class KeyValue(google.protobuf.message.Message):
     CREATED_AT_MS_FIELD_NUMBER: builtins.int
     MODIFIED_AT_MS_FIELD_NUMBER: builtins.int
     MODIFIED_BY_FIELD_NUMBER: builtins.int
+    IMPORT_REVISION_FIELD_NUMBER: builtins.int
     key: builtins.bytes
     """The key, without its namespace."""
     value: builtins.bytes
@@ -138,6 +139,10 @@ class KeyValue(google.protobuf.message.Message):
     """When the key was last put, by the leader's clock, in ms since 1970. In a DELETE event, the time of the deletion."""
     modified_by: builtins.str
     """The principal that made the last write; empty means "anonymous"."""
+    import_revision: builtins.int
+    """Set if an import made the last write: the revision of that write. The other revisions and the version are then
+    those of the source. In watch events and in the history, mod_revision is that of the write.
+    """
     def __init__(
         self,
         *,
@@ -150,8 +155,11 @@ class KeyValue(google.protobuf.message.Message):
         created_at_ms: builtins.int = ...,
         modified_at_ms: builtins.int = ...,
         modified_by: builtins.str = ...,
+        import_revision: builtins.int | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["create_revision", b"create_revision", "created_at_ms", b"created_at_ms", "key", b"key", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "modified_at_ms", b"modified_at_ms", "modified_by", b"modified_by", "value", b"value", "version", b"version"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_import_revision", b"_import_revision", "import_revision", b"import_revision"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_import_revision", b"_import_revision", "create_revision", b"create_revision", "created_at_ms", b"created_at_ms", "import_revision", b"import_revision", "key", b"key", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "modified_at_ms", b"modified_at_ms", "modified_by", b"modified_by", "value", b"value", "version", b"version"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_import_revision", b"_import_revision"]) -> typing_extensions.Literal["import_revision"] | None: ...
 
 global___KeyValue = KeyValue
 

@@ -22,6 +22,12 @@ public final class Limits {
     /** Deepest nesting of transactions; 1 is a transaction without nested ones. */
     public static final int TXN_DEPTH = 4;
 
+    /** The keys or znodes of one import batch, and its leases. */
+    public static final int IMPORT_ENTRIES = 1_000;
+
+    /** The highest revision to which an import raises a cluster. It leaves as many again that JavaScript can represent. */
+    public static final long IMPORT_REVISION = 1L << 52;
+
     /** Most entries of one page of a range. */
     public static final int PAGE_ENTRIES = 10_000;
 

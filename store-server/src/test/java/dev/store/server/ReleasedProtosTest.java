@@ -48,6 +48,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.AccessGrpc.getServiceDescriptor(),
             dev.store.api.v1.TrafficGrpc.getServiceDescriptor(),
             dev.store.api.v1.EventsGrpc.getServiceDescriptor(),
+            dev.store.api.v1.ImportsGrpc.getServiceDescriptor(),
             dev.store.api.v1.GatewayGrpc.getServiceDescriptor(),
             dev.store.api.v1.NamespacesGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),

@@ -78,7 +78,7 @@ public class WatchFanOutBenchmark {
     @Benchmark
     public void put(Blackhole hole) {
         revision++;
-        KeyRecord record = new KeyRecord(value, 1, revision, revision, 0, 1, 1, "");
+        KeyRecord record = new KeyRecord(value, 1, revision, revision, 0, 1, 1, "", 0);
         KeyEvent event = new KeyEvent(key, revision, record, null, 1, "");
         hub().onApplied(List.of(new RevisionEvents(revision, List.of(event))), revision, 0);
         for (Watcher watcher : open) {

@@ -3,6 +3,8 @@ package dev.store.cli.call;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.store.api.v1.AddLearnerRequest;
+import dev.store.api.v1.CheckImportRequest;
+import dev.store.api.v1.CheckImportResponse;
 import dev.store.api.v1.CompactRequest;
 import dev.store.api.v1.CompactResponse;
 import dev.store.api.v1.DeleteRequest;
@@ -19,6 +21,8 @@ import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.HashResponse;
+import dev.store.api.v1.ImportRequest;
+import dev.store.api.v1.ImportResponse;
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrantResponse;
 import dev.store.api.v1.LeaseListRequest;
@@ -31,6 +35,10 @@ import dev.store.api.v1.ListLocksRequest;
 import dev.store.api.v1.ListLocksResponse;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
+import dev.store.api.v1.ListWritesRequest;
+import dev.store.api.v1.ListWritesResponse;
+import dev.store.api.v1.ListZnodesRequest;
+import dev.store.api.v1.ListZnodesResponse;
 import dev.store.api.v1.MemberChangeResponse;
 import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.MembersResponse;
@@ -190,5 +198,21 @@ public final class Methods {
     private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> nonIdempotentWrite(
             String path, Parser<R> responses) {
         return new Method<>(path, responses, Method.Effect.WRITE);
+    }
+
+    public static Method<ImportRequest, ImportResponse> importWrite() {
+        return write("/store.v1.Imports/Write", ImportResponse.parser());
+    }
+
+    public static Method<CheckImportRequest, CheckImportResponse> importCheck() {
+        return read("/store.v1.Imports/Check", CheckImportResponse.parser());
+    }
+
+    public static Method<ListWritesRequest, ListWritesResponse> importListWrites() {
+        return read("/store.v1.Imports/ListWrites", ListWritesResponse.parser());
+    }
+
+    public static Method<ListZnodesRequest, ListZnodesResponse> importListZnodes() {
+        return read("/store.v1.Imports/ListZnodes", ListZnodesResponse.parser());
     }
 }

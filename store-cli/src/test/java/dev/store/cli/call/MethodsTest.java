@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.ImportsGrpc;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LocksGrpc;
@@ -22,6 +23,7 @@ class MethodsTest {
         Map<String, MethodDescriptor<?, ?>> protocol = new HashMap<>();
         for (var service : List.of(
                 KVGrpc.getServiceDescriptor(),
+                ImportsGrpc.getServiceDescriptor(),
                 LeaseGrpc.getServiceDescriptor(),
                 LocksGrpc.getServiceDescriptor(),
                 ClusterGrpc.getServiceDescriptor(),

@@ -12,7 +12,7 @@ public interface AppliedListener {
     /**
      * Called after log entries were applied and are visible to readers.
      *
-     * @param revisions the new revisions in ascending order, without gaps; empty if nothing changed
+     * @param revisions the new revisions in ascending order, with gaps only where an import skipped revisions; empty if nothing changed
      * @param currentRevision the current revision
      * @param compactRevision the current compaction revision
      */

@@ -15,6 +15,8 @@ import java.util.Objects;
  * @param createdAtMs the leader's timestamp of the creation, in ms since 1970
  * @param modifiedAtMs the leader's timestamp of the last put, in ms since 1970
  * @param modifiedBy the principal of the last put; empty for an anonymous caller
+ * @param importRevision the revision at which an import wrote this record, whose other revisions and version are then those of
+ *     another system; otherwise 0
  */
 public record KeyRecord(
         ByteString value,
@@ -24,7 +26,8 @@ public record KeyRecord(
         long leaseId,
         long createdAtMs,
         long modifiedAtMs,
-        String modifiedBy) {
+        String modifiedBy,
+        long importRevision) {
 
     public KeyRecord {
         Objects.requireNonNull(value, "value");
@@ -34,7 +37,36 @@ public record KeyRecord(
     /** Returns a copy with an empty value. */
     public KeyRecord withoutValue() {
         return new KeyRecord(
-                ByteString.EMPTY, createRevision, modRevision, version, leaseId, createdAtMs, modifiedAtMs, modifiedBy);
+                ByteString.EMPTY,
+                createRevision,
+                modRevision,
+                version,
+                leaseId,
+                createdAtMs,
+                modifiedAtMs,
+                modifiedBy,
+                importRevision);
+    }
+
+    /** The position of this record in the history. Storage must use this, and not {@link #modRevision}. */
+    public long writeRevision() {
+        return importRevision == 0 ? modRevision : importRevision;
+    }
+
+    /** The record as a watch event shows it. Clients order events and resume by the mod revision, so it is that of the write. */
+    public KeyRecord inEvent() {
+        return importRevision == 0
+                ? this
+                : new KeyRecord(
+                        value,
+                        createRevision,
+                        importRevision,
+                        version,
+                        leaseId,
+                        createdAtMs,
+                        modifiedAtMs,
+                        modifiedBy,
+                        importRevision);
     }
 
     /** Converts this record to its API message. */
@@ -48,6 +80,9 @@ public record KeyRecord(
                 .setCreatedAtMs(createdAtMs)
                 .setModifiedAtMs(modifiedAtMs)
                 .setModifiedBy(modifiedBy);
+        if (importRevision != 0) {
+            entry.setImportRevision(importRevision);
+        }
         if (withValue) {
             entry.setValue(value);
         }

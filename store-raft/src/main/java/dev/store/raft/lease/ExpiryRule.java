@@ -151,6 +151,17 @@ final class ExpiryRule {
         return timer;
     }
 
+    /** Starts the rest of a TTL that began in another system. */
+    Timer imported(long remainingMs) {
+        now();
+        return start(MILLISECONDS.toNanos(remainingMs));
+    }
+
+    /** Follows a renewal in that system. */
+    void extend(Timer timer, long remainingMs) {
+        timer.dueNanos = Math.max(timer.dueNanos, now() + MILLISECONDS.toNanos(remainingMs));
+    }
+
     private Timer start(long leftNanos) {
         Timer timer = new Timer();
         timer.startNanos = readNanos;

@@ -130,6 +130,20 @@ public final class LeaderLeaseKeeper implements LeaseKeeper {
     }
 
     @Override
+    public synchronized void imported(LeaseState state, long remainingMs) {
+        if (!leading) {
+            return;
+        }
+        TimedLease lease = leases.get(state.id());
+        if (lease == null) {
+            add(new TimedLease(state, rule.imported(remainingMs)));
+        } else {
+            rule.extend(lease.timer, remainingMs);
+        }
+        changed(state);
+    }
+
+    @Override
     public synchronized void removed(long leaseId) {
         settled(leaseId);
         TimedLease lease = leases.remove(leaseId);

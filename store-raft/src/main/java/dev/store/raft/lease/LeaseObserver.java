@@ -18,4 +18,9 @@ public interface LeaseObserver {
 
     /** A lease was revoked or has expired. */
     void removed(long leaseId);
+
+    /** Called instead of {@link #changed} for a lease that an import created or extended, and that has less than its TTL left. */
+    default void imported(LeaseState lease, long remainingMs) {
+        changed(lease);
+    }
 }

@@ -17,7 +17,7 @@ final class StoreEvents {
         KeyRecord before = event.previous();
         Event.Builder message = Event.newBuilder();
         if (current != null) {
-            message.setType(Event.Type.TYPE_PUT).setEntry(current.toKeyValue(key, true));
+            message.setType(Event.Type.TYPE_PUT).setEntry(current.inEvent().toKeyValue(key, true));
         } else {
             message.setType(Event.Type.TYPE_DELETE)
                     .setEntry(KeyValue.newBuilder()

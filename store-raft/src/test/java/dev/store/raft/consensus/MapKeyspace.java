@@ -140,7 +140,8 @@ final class MapKeyspace implements Keyspace {
                     0,
                     wallTimeMs,
                     wallTimeMs,
-                    command.getPrincipal());
+                    command.getPrincipal(),
+                    0);
             records.put(key, record);
             hash = 31 * hash + key.hashCode() + 17L * record.value().hashCode();
             events.add(new RevisionEvents(
@@ -299,7 +300,7 @@ final class MapKeyspace implements Keyspace {
             for (int i = 0; i < count; i++) {
                 ByteString key = read(in);
                 ByteString value = read(in);
-                records.put(key, new KeyRecord(value, in.readLong(), in.readLong(), in.readLong(), 0, 0, 0, ""));
+                records.put(key, new KeyRecord(value, in.readLong(), in.readLong(), in.readLong(), 0, 0, 0, "", 0));
             }
         }
     }

@@ -181,7 +181,8 @@ final class PlainKeyspace implements WatchSource, History {
                 0,
                 revision * 10,
                 revision * 10,
-                "tester");
+                "tester",
+                0);
     }
 
     private final class View implements KeyspaceView {

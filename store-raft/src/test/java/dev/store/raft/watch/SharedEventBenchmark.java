@@ -21,7 +21,7 @@ public class SharedEventBenchmark {
     private final SharedEvent shared = new SharedEvent(put);
 
     private static KeyEvent put() {
-        KeyRecord current = new KeyRecord(ByteString.copyFrom(new byte[256]), 1_000_000, 2_000_000, 7, 0, 1, 2, "");
+        KeyRecord current = new KeyRecord(ByteString.copyFrom(new byte[256]), 1_000_000, 2_000_000, 7, 0, 1, 2, "", 0);
         return new KeyEvent(
                 ScopedKey.of("default", ByteString.copyFromUtf8("services/payment/instances/1")),
                 2_000_000,

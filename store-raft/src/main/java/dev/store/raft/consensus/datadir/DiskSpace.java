@@ -5,6 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.ZnodeType;
+import dev.store.raft.keyspace.imports.ImportEquivalent;
 import dev.store.raft.keyspace.znode.ZnodeGrowth;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.Command;
@@ -29,7 +30,7 @@ public final class DiskSpace {
     static final long LOW_BYTES = 1L << 30;
 
     /** Below this much free space, a leader rejects writes that add data. Startup needs half of it. */
-    static final long SHORT_BYTES = 256L << 20;
+    public static final long SHORT_BYTES = 256L << 20;
 
     /** Record writes up to this size are always accepted, so that held locks, live services and leases are not lost. */
     private static final int SMALL_RECORD_BYTES = 4 << 10;
@@ -121,7 +122,7 @@ public final class DiskSpace {
 
     /** Throws {@link ErrorCode#NO_SPACE} if a command adds data and there is too little space. */
     public void requireSpace(Command command) {
-        if ((refusing || majorityAtRisk) && needsSpace(command)) {
+        if ((refusing || majorityAtRisk) && needsSpace(ImportEquivalent.of(command))) {
             String whose = refusing ? "disk of the leader: " + (freeBytes >> 20) + " MiB free" : "disks: nearly full";
             throw new StoreException(
                     ErrorCode.NO_SPACE,

@@ -2,6 +2,7 @@ package dev.store.raft.consensus.proposal;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.v1.Command;
@@ -45,6 +46,8 @@ public final class WriteMemory {
     /** An estimate of the heap that a parsed command takes. */
     static long heapBytes(Command command) {
         long operations = command.hasTxn() ? operations(command.getTxn()) : 0;
+        ImportBatch batch = command.getImportBatch().getBatch();
+        operations += batch.getKeysCount() + 2L * batch.getZnodesCount() + batch.getLeasesCount();
         if (command.hasZnode()) {
             for (ZnodeTxn txn : command.getZnode().getWrites().getTxnsList()) {
                 operations += txn.getOpsCount();

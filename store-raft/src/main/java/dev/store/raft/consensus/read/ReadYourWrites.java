@@ -41,7 +41,7 @@ public final class ReadYourWrites {
         CompletableFuture<Void> shown =
                 switch (command.getKindCase()) {
                     // These commands may not create a revision to wait for.
-                    case GRANT_LEASE, REVOKE_LEASE -> fresh.apply(TIMEOUT);
+                    case GRANT_LEASE, REVOKE_LEASE, IMPORT_BATCH -> fresh.apply(TIMEOUT);
                     default -> applied.awaitWrite(result.getRevision(), TIMEOUT);
                 };
         return shown.handle((done, late) -> result);

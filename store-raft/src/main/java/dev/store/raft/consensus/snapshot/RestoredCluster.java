@@ -103,10 +103,12 @@ public final class RestoredCluster {
         if (!hasBegun()) {
             // Milliseconds, because a small backup can be restored twice within one second.
             long millis = clock.millis() - EPOCH.toEpochMilli();
+            long byClock = Math.max(0, millis) * (ClusterIncarnation.REVISIONS_A_SECOND / 1_000);
+            // An import can raise the revision above the clock's. Two restores of such a state must differ too.
             entry.setIncarnation(Incarnation.newBuilder()
                     .setClusterId(clusterId)
-                    .setRevision(Math.max(0, millis) * (ClusterIncarnation.REVISIONS_A_SECOND / 1_000))
-                    .setLeap(LEAP));
+                    .setRevision(byClock)
+                    .setLeap(LEAP + byClock));
         }
     }
 }

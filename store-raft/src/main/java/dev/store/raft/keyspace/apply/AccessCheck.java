@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ImportBatch;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameRange;
@@ -19,6 +20,8 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.authz.CommandPermissions;
 import dev.store.raft.keyspace.authz.LeaseAccess;
+import dev.store.raft.keyspace.imports.ImportEquivalent;
+import dev.store.raft.keyspace.imports.ImportRequests;
 import dev.store.raft.keyspace.mvcc.RecordSource;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.lease.LeaseState;
@@ -139,6 +142,16 @@ final class AccessCheck {
                     new ZnodePermissions(permissions, scope.namespace()).require(command.getZnode());
                 }
             }
+            case IMPORT_BATCH -> {
+                if (featureLevel >= FeatureLevel.IMPORT) {
+                    ImportBatch batch = command.getImportBatch().getBatch();
+                    ImportRequests.authorize(permissions, scope.namespace(), batch.getScope());
+                    batch.getLeasesList()
+                            .forEach(lease -> checker.attach(
+                                    lease.getLeaseId(), batch.getScope().getPrefix()));
+                    commandPermissions.txn(ImportEquivalent.of(command).getTxn());
+                }
+            }
             case KIND_NOT_SET -> {}
         }
         command.getRevokesList().forEach(checker::release);
@@ -179,8 +192,8 @@ final class AccessCheck {
         CommandPermissions commandPermissions = new CommandPermissions(scope, invalidating, featureLevel);
         if (command.hasPut()) {
             commandPermissions.put(command.getPut());
-        } else if (command.hasTxn()) {
-            commandPermissions.txn(command.getTxn());
+        } else {
+            commandPermissions.txn(ImportEquivalent.of(command).getTxn());
         }
     }
 

@@ -255,6 +255,7 @@ final class BatchApplier {
                 case GRANT_LEASE, REVOKE_LEASE, RENEW_LEASES, CHECKPOINT_LEASES, EXPIRE_LEASES ->
                     leaseCommands.apply(command, scope.namespace(), result);
                 case ZNODE -> result.setZnode(applyZnode(command));
+                case IMPORT_BATCH -> result.setImported(applyImport(command));
                 case KIND_NOT_SET -> throw unknownKind();
             }
             budget.spendResult(resultBytes(result), divisor);
@@ -289,6 +290,29 @@ final class BatchApplier {
         return new ZnodeCommands(this, records, command).apply(accessCheck.grants(access.table(), command));
     }
 
+    private boolean applyImport(Command command) {
+        if (stamp.featureLevel < FeatureLevel.IMPORT) {
+            throw unknownKind();
+        }
+        long next = Math.max(revision, command.getImportBatch().getBatch().getSourceRevision()) + 1;
+        return new ImportApplier(this, records, command, next).apply(accessCheck.grants(access.table(), command));
+    }
+
+    /** Ends a restore whose revision is skipped by a jump to this one, and returns whether it has. Its state is that before the jump. */
+    boolean cutOffBefore(long next) {
+        if (next <= lastRevision) {
+            return false;
+        }
+        revision = lastRevision;
+        return true;
+    }
+
+    /** Creates a mutation that takes effect at any later revision. The revisions in between have no changes. */
+    Mutation mutationAt(long next, Scope scope, String principal) {
+        Mutation.Stamp at = new Mutation.Stamp(scope, next, wallTimeMs, principal, 1);
+        return new Mutation(records, leases, at, previousValues, budget, TxnRules.STORE);
+    }
+
     private static StoreException unknownKind() {
         return new StoreException(
                 ErrorCode.UNIMPLEMENTED,
@@ -302,7 +326,7 @@ final class BatchApplier {
             case TXN -> result.getTxn().getSerializedSize();
             // A znode command has already committed, so it must not fail here. Its own size bounds its result.
             case ZNODE -> 0;
-            case GRANT_LEASE, REVOKE_LEASE, LEASES, FAILURE, EMPTY, RESULT_NOT_SET -> 0;
+            case GRANT_LEASE, REVOKE_LEASE, LEASES, IMPORTED, FAILURE, EMPTY, RESULT_NOT_SET -> 0;
         };
     }
 
@@ -350,7 +374,7 @@ final class BatchApplier {
             return;
         }
         changes.spend();
-        revision++;
+        revision = mutation.revision();
         int ordinal = 0;
         for (KeyEvent event : changes) {
             write(event, ordinal++);
@@ -377,7 +401,7 @@ final class BatchApplier {
         } else {
             LoggedChange.encodeRecord(row, current).put(batch, Rows.current(key));
         }
-        long previousRevision = previous == null ? 0 : previous.modRevision();
+        long previousRevision = previous == null ? 0 : previous.writeRevision();
         LoggedChange change = new LoggedChange(ordinal, previousRevision, current, event.atMs(), event.by());
         change.encode(row).put(batch, Rows.revision(event.revision(), key));
         batch.put(Rows.history(key, event.revision()), NO_VALUE);

@@ -3,8 +3,10 @@ package dev.store.raft.keyspace.apply;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ImportedLease;
 import dev.store.raft.access.Owner;
 import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.imports.ImportRequests;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.keyspace.znode.StagedTree;
 import dev.store.raft.lease.LeaseState;
@@ -21,7 +23,9 @@ import dev.store.raft.v1.RenewLeases;
 import dev.store.raft.v1.RevokeLeaseResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +40,7 @@ final class LeaseCommands {
     private final EntryBudget budget;
     private final Set<Long> changed = new TreeSet<>();
     private final Set<Long> removed = new TreeSet<>();
+    private final Map<Long, Long> imported = new TreeMap<>();
     private int epochsGiven;
 
     LeaseCommands(BatchApplier batch, LeaseTable leases, WriteBatchBuffer writeBatch, EntryBudget budget) {
@@ -93,7 +98,39 @@ final class LeaseCommands {
         changed.remove(id);
     }
 
+    /** The remaining time in ms of each lease that this entry imported. */
+    Map<Long, Long> imported() {
+        return imported;
+    }
+
+    /** Grants an imported lease unless an earlier batch has, and returns whether it is new. {@link #extend} must follow. */
+    boolean grantImported(ImportedLease lease, String namespace) {
+        LeaseState present = leases.get(lease.getLeaseId());
+        if (present != null) {
+            ImportRequests.requireSameLease(lease, namespace, present);
+            return false;
+        }
+        GrantLease grant = GrantLease.newBuilder()
+                .setLeaseId(lease.getLeaseId())
+                .setTtlMs(lease.getTtlMs())
+                .build();
+        grant(grant, namespace, null, lease.getRemainingMs());
+        return true;
+    }
+
+    /** Gives a lease at least the remaining time that it has in the source. The new epoch voids an expiry that is under way. */
+    void extend(ImportedLease wanted, String namespace) {
+        LeaseState lease = leases.require(wanted.getLeaseId(), namespace);
+        long deadlineMs = Math.max(lease.deadlineMs(), batch.leaseTimeMs() + wanted.getRemainingMs());
+        put(with(lease, deadlineMs, lease.keptAlive() || !batch.isStampedInTerm()));
+        imported.put(lease.id(), deadlineMs - batch.leaseTimeMs());
+    }
+
     GrantLeaseResult grant(GrantLease grant, String namespace, @Nullable Owner owner) {
+        return grant(grant, namespace, owner, grant.getTtlMs());
+    }
+
+    private GrantLeaseResult grant(GrantLease grant, String namespace, @Nullable Owner owner, long remainingMs) {
         long id = grant.getLeaseId();
         Requests.grant(grant.getTtlMs(), id);
         Requests.leaseId(id);
@@ -106,7 +143,7 @@ final class LeaseCommands {
         // Without a stamp from this term, the deadline counts from an earlier leader's last stamp and is too early to
         // rely on.
         boolean keptAlive = grant.getTtlMs() <= LeaseState.SHORT_TTL_MS || !batch.isStampedInTerm();
-        long deadlineMs = batch.leaseTimeMs() + grant.getTtlMs();
+        long deadlineMs = batch.leaseTimeMs() + remainingMs;
         put(new LeaseState(
                 id,
                 leases.shared(namespace),
@@ -165,6 +202,7 @@ final class LeaseCommands {
         batch.commit(mutation);
         leases.remove(lease.id(), writeBatch);
         changed.remove(lease.id());
+        imported.remove(lease.id());
         removed.add(lease.id());
         return RevokeLeaseResult.newBuilder().setDeleted(deleted.size()).build();
     }

@@ -8,6 +8,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.Compare;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteResult;
+import dev.store.api.v1.ImportedKey;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.LockGuard;
 import dev.store.api.v1.Put;
@@ -90,6 +91,11 @@ final class Mutation implements TxnEvaluator.Effects {
         this.bounded = budget.isBounded();
     }
 
+    /** The revision that the changes get. */
+    long revision() {
+        return stamp.revision;
+    }
+
     /** The changes so far, in order. */
     Changes changes() {
         return changes;
@@ -136,12 +142,7 @@ final class Mutation implements TxnEvaluator.Effects {
         }
         ByteString value = previous != null && put.getKeepValue() ? previous.value() : put.getValue();
         long lease = previous != null && put.getKeepLease() ? previous.leaseId() : put.getLeaseId();
-        if (lease != 0 && (previous == null || previous.leaseId() != lease)) {
-            attach(lease, key);
-        }
-        if (previous != null && previous.leaseId() != 0 && previous.leaseId() != lease) {
-            attached.merge(previous.leaseId(), -1, Integer::sum);
-        }
+        moveToLease(key, previous, lease);
         KeyRecord current = new KeyRecord(
                 value,
                 previous == null ? stamp.revision : previous.createRevision(),
@@ -150,7 +151,8 @@ final class Mutation implements TxnEvaluator.Effects {
                 lease,
                 previous == null ? stamp.atMs : previous.createdAtMs(),
                 stamp.atMs,
-                stamp.by);
+                stamp.by,
+                0);
         change(key, current, previous);
         PutResult.Builder result = PutResult.newBuilder();
         if (put.getReturnPrevious() && previous != null) {
@@ -160,6 +162,31 @@ final class Mutation implements TxnEvaluator.Effects {
             result.setKey(name);
         }
         return result.build();
+    }
+
+    /** Puts a key with the revisions and the version that it has in another system. */
+    void put(ImportedKey imported, ByteString key, @Nullable KeyRecord previous) {
+        moveToLease(key, previous, imported.getLeaseId());
+        KeyRecord current = new KeyRecord(
+                imported.getValue(),
+                imported.getCreateRevision(),
+                imported.getModRevision(),
+                imported.getVersion(),
+                imported.getLeaseId(),
+                previous == null ? stamp.atMs : previous.createdAtMs(),
+                stamp.atMs,
+                stamp.by,
+                stamp.revision);
+        change(key, current, previous);
+    }
+
+    private void moveToLease(ByteString key, @Nullable KeyRecord previous, long lease) {
+        if (lease != 0 && (previous == null || previous.leaseId() != lease)) {
+            attach(lease, key);
+        }
+        if (previous != null && previous.leaseId() != lease) {
+            detach(previous);
+        }
     }
 
     @Override
@@ -239,7 +266,7 @@ final class Mutation implements TxnEvaluator.Effects {
         return withOtherKeys.contains(leaseId);
     }
 
-    private void remove(ByteString scopedKey, KeyRecord previous) {
+    void remove(ByteString scopedKey, KeyRecord previous) {
         detach(previous);
         change(scopedKey, null, previous);
     }

@@ -78,12 +78,10 @@ final class StoredHistory implements History {
         }
     }
 
+    /** A revision that an import has skipped has the time of the next change. */
     private static long timeOf(OrderedReader reader, long revision) {
-        try (RowCursor rows = reader.cursor(Rows.revisionStart(revision), Rows.revisionStart(revision + 1))) {
-            if (!rows.first()) {
-                throw new IllegalStateException("history: no change at revision " + revision + " (expected: one)");
-            }
-            return LoggedChange.decode(rows.value()).atMs();
+        try (RowCursor rows = reader.cursor(Rows.revisionStart(revision), Rows.revisionStart(Long.MAX_VALUE))) {
+            return rows.first() ? LoggedChange.decode(rows.value()).atMs() : Long.MAX_VALUE;
         }
     }
 

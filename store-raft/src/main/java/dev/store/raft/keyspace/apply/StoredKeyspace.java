@@ -215,7 +215,10 @@ public final class StoredKeyspace implements Keyspace {
         // Leases come first: a keepalive may name a lease as soon as a view or a watcher has seen one of its keys.
         for (long id : applier.leaseCommands().changed()) {
             LeaseState lease = leases.get(id);
-            if (lease != null) {
+            Long remainingMs = applier.leaseCommands().imported().get(id);
+            if (lease != null && remainingMs != null) {
+                leaseObserver.imported(lease, remainingMs);
+            } else if (lease != null) {
                 leaseObserver.changed(lease);
             }
         }
@@ -308,7 +311,7 @@ public final class StoredKeyspace implements Keyspace {
             return Keyspace.super.newest(scopedKey);
         }
         KeyRecord found = newest.get(scopedKey);
-        boolean shown = found != null ? found.modRevision() <= revision : writes == before;
+        boolean shown = found != null ? found.writeRevision() <= revision : writes == before;
         return shown ? new Newest(revision, found) : Keyspace.super.newest(scopedKey);
     }
 

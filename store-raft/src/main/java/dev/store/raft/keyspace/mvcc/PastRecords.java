@@ -25,7 +25,7 @@ public final class PastRecords implements RecordSource {
         byte[] row = reader.get(Rows.current(scopedKey));
         if (row != null) {
             KeyRecord current = LoggedChange.decodeRecord(row);
-            if (current.modRevision() <= revision) {
+            if (current.writeRevision() <= revision) {
                 return current;
             }
         }

@@ -38,8 +38,9 @@ public record LoggedChange(
         return readRecord(new RowReader(row));
     }
 
+    /** The record must end its row, because its last field is optional. */
     public static RowWriter encodeRecord(RowWriter row, KeyRecord keyRecord) {
-        return row.number(keyRecord.createRevision())
+        row.number(keyRecord.createRevision())
                 .number(keyRecord.modRevision())
                 .number(keyRecord.version())
                 .number(keyRecord.leaseId())
@@ -47,6 +48,7 @@ public record LoggedChange(
                 .number(keyRecord.modifiedAtMs())
                 .text(keyRecord.modifiedBy())
                 .bytes(keyRecord.value());
+        return keyRecord.importRevision() == 0 ? row : row.number(keyRecord.importRevision());
     }
 
     public static KeyRecord readRecord(RowReader row) {
@@ -58,6 +60,14 @@ public record LoggedChange(
         long modifiedAtMs = row.number();
         String modifiedBy = row.text();
         return new KeyRecord(
-                row.bytes(), createRevision, modRevision, version, leaseId, createdAtMs, modifiedAtMs, modifiedBy);
+                row.bytes(),
+                createRevision,
+                modRevision,
+                version,
+                leaseId,
+                createdAtMs,
+                modifiedAtMs,
+                modifiedBy,
+                row.hasMore() ? row.number() : 0);
     }
 }

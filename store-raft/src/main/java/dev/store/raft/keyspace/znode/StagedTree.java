@@ -37,12 +37,14 @@ public final class StagedTree {
 
     private final List<ZnodeOp> watchedOps = new ArrayList<>();
     private long loadedBytes;
+    private boolean imports;
 
     /** A node before and after the request; null if it does not exist. */
     private static final class Entry {
         boolean stored;
         boolean hadChildren;
         boolean changed;
+        boolean countsImported;
         int bytes;
 
         @Nullable
@@ -111,6 +113,15 @@ public final class StagedTree {
         watch(ZnodeOp.Type.TYPE_DELETE, path, List.of());
     }
 
+    /** Sets the sequence counter and the pzxid of an existing node. */
+    void importCounts(String path, int created, long childZxid) {
+        Entry entry = entry(path);
+        Znode node = Objects.requireNonNull(entry.node);
+        entry.node = new Znode(node.value(), node.owner(), created, node.children(), childZxid);
+        entry.countsImported = childZxid != 0;
+        imports = true;
+    }
+
     /** Replaces a node without a watch event. */
     void set(String path, @Nullable Znode node) {
         Entry entry = entry(path);
@@ -132,15 +143,18 @@ public final class StagedTree {
             } else if (entry.changed && entry.stored) {
                 delete(effects, ZnodeKeys.node(path));
             }
-            if (node != null && node.childZxid() == revision) {
-                ChildrenRecord.Builder counts =
-                        ChildrenRecord.newBuilder().setCreated(node.created()).setPresent(node.children());
+            if (node != null && (node.childZxid() == revision || entry.countsImported)) {
+                ChildrenRecord.Builder counts = ChildrenRecord.newBuilder()
+                        .setCreated(node.created())
+                        .setPresent(node.children())
+                        .setPzxid(node.childZxid() == revision ? 0 : node.childZxid());
                 put(effects, ZnodeKeys.children(path), counts.build(), 0);
             } else if (entry.hadChildren && (node == null || node.childZxid() == 0)) {
                 delete(effects, ZnodeKeys.children(path));
             }
         });
-        if (watchedOps.size() > 1) {
+        // Watches recognize a single change by its zxids, unless those are imported.
+        if (watchedOps.size() > (imports ? 0 : 1)) {
             put(
                     effects,
                     ZnodeKeys.MULTI,
@@ -166,7 +180,10 @@ public final class StagedTree {
             put(
                     effects,
                     key,
-                    before.toBuilder().setPresent(before.getPresent() - count).build(),
+                    before.toBuilder()
+                            .clearPzxid()
+                            .setPresent(before.getPresent() - count)
+                            .build(),
                     0);
         });
     }

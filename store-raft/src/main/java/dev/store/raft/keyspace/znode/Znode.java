@@ -61,7 +61,8 @@ public record Znode(ZnodeRecord value, long owner, int created, int children, lo
             return new Znode(value, owner, 0, 0, 0);
         }
         ChildrenRecord counts = ZnodeKeys.parse(ChildrenRecord.parser(), stored);
-        return new Znode(value, owner, counts.getCreated(), counts.getPresent(), stored.modRevision());
+        long pzxid = counts.getPzxid() == 0 ? stored.modRevision() : counts.getPzxid();
+        return new Znode(value, owner, counts.getCreated(), counts.getPresent(), pzxid);
     }
 
     Znode with(ZnodeRecord.Builder other) {

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.Scope;
 
 /** The keys and values of the ZooKeeper adapter's records. The keys are relative to a namespace's record area. */
 public final class ZnodeKeys {
@@ -14,12 +16,18 @@ public final class ZnodeKeys {
 
     private ZnodeKeys() {}
 
-    static ByteString node(String path) {
+    public static ByteString node(String path) {
         return RecordKey.of(RecordKind.ZNODE, path);
     }
 
-    static ByteString children(String path) {
+    public static ByteString children(String path) {
         return RecordKey.of(RecordKind.ZNODE_CHILDREN, path);
+    }
+
+    /** The scoped keys from a node to its last descendant. Siblings such as {@code /app-2} sort between {@code /app} and its children. */
+    public static KeyRange subtree(Scope scope, String root) {
+        ByteString below = scope.key(node(ZnodePaths.below(root)));
+        return new KeyRange(scope.key(node(root)), KeyRange.successor(below.substring(0, below.size() - 1)));
     }
 
     public static ByteString session(long id) {

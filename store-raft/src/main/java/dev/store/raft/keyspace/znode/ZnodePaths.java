@@ -31,6 +31,11 @@ public final class ZnodePaths {
         return path.endsWith("/") ? path : path + "/";
     }
 
+    /** Whether a path is that of a subtree's root or of one of its descendants. */
+    public static boolean isWithin(String path, String root) {
+        return path.equals(root) || path.startsWith(below(root));
+    }
+
     /** Whether a path can be looked up. A node can exist only if its path is also {@linkplain #isValid valid}. */
     public static boolean isStorable(String path) {
         return path.indexOf('/') >= 0 && path.indexOf('\0') < 0 && fits(path);

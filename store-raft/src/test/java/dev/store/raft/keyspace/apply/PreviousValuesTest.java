@@ -27,6 +27,6 @@ class PreviousValuesTest {
     }
 
     private static KeyRecord ofSize(int bytes) {
-        return new KeyRecord(ByteString.copyFrom(new byte[bytes]), 1, 1, 1, 0, 0, 0, "");
+        return new KeyRecord(ByteString.copyFrom(new byte[bytes]), 1, 1, 1, 0, 0, 0, "", 0);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how {@link NewestRecords} caches that a key does not exist. */
 class NewestRecordsTest {
     private static final ByteString KEY = ScopedKey.of("", ByteString.copyFromUtf8("key"));
-    private static final KeyRecord EMPTY_VALUE = new KeyRecord(ByteString.EMPTY, 1, 1, 1, 0, 0, 0, "");
+    private static final KeyRecord EMPTY_VALUE = new KeyRecord(ByteString.EMPTY, 1, 1, 1, 0, 0, 0, "", 0);
 
     private final EmptyStorage storage = new EmptyStorage();
     private final NewestRecords records = new NewestRecords(storage, 1 << 16);

@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeOp;
+import dev.store.raft.v1.ZnodeTxn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -129,10 +130,13 @@ final class ServicePaths {
 
     /** Fails if a request would add, change or remove an instance of a service that the caller may not write. */
     void check(Request request, ZnodePermissions permissions) {
-        if (!(request.body() instanceof Request.Write write)) {
-            return;
+        if (request.body() instanceof Request.Write write) {
+            check(write.txn(), permissions);
         }
-        for (ZnodeOp op : write.txn().getOpsList()) {
+    }
+
+    void check(ZnodeTxn txn, ZnodePermissions permissions) {
+        for (ZnodeOp op : txn.getOpsList()) {
             // Any number gives the same location.
             Location location = locate(op.getSequential() ? op.getZnode() + "0" : op.getZnode());
             if (location != null && op.getType() != ZnodeOp.Type.TYPE_CHECK && affectsInstance(op, location.kind)) {

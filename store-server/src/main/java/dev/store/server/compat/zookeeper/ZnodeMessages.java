@@ -1,5 +1,6 @@
 package dev.store.server.compat.zookeeper;
 
+import dev.store.api.v1.ImportedZnode;
 import dev.store.api.v1.ZnodeAclEntry;
 import dev.store.api.v1.ZnodeInfo;
 import dev.store.api.v1.ZnodeStatus;
@@ -32,12 +33,28 @@ final class ZnodeMessages {
             message.setData(node.value().getData());
         }
         for (ZnodeAcl entry : AclRequests.shown(node.value().getAclList(), false)) {
-            message.addAcl(ZnodeAclEntry.newBuilder()
-                    .setScheme(entry.getIdentity().getScheme())
-                    .setId(entry.getIdentity().getText())
-                    .setPermissions(entry.getPermissions()));
+            message.addAcl(aclEntry(entry));
         }
         return message;
+    }
+
+    /** A node with the hashes of its ACL, in the form that an import takes. */
+    static ImportedZnode importable(String path, Znode node) {
+        ImportedZnode.Builder message = ImportedZnode.newBuilder()
+                .setZnode(path)
+                .setType(node.value().getMode())
+                .setTtlMs(node.value().getTtlMs())
+                .setStat(status(node.stat()))
+                .setSequence(node.created());
+        node.value().getAclList().forEach(entry -> message.addAcl(aclEntry(entry)));
+        return (node.value().hasData() ? message.setData(node.value().getData()) : message).build();
+    }
+
+    private static ZnodeAclEntry.Builder aclEntry(ZnodeAcl entry) {
+        return ZnodeAclEntry.newBuilder()
+                .setScheme(entry.getIdentity().getScheme())
+                .setId(entry.getIdentity().getText())
+                .setPermissions(entry.getPermissions());
     }
 
     private static ZnodeStatus.Builder status(ZnodeStat stat) {

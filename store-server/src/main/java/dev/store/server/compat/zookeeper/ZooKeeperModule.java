@@ -9,9 +9,11 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.records.ZnodeImports;
 import dev.store.server.settings.ZooKeeperSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +33,18 @@ public final class ZooKeeperModule implements ServerModule {
     private final Supplier<InstanceWriter> writer;
     private volatile @Nullable ServiceMirror mirror;
     private volatile @Nullable ZooKeeperPort port;
+    private final Consumer<ZnodeImports> imports;
 
-    /** @param writer is asked when the module opens */
-    public ZooKeeperModule(ZooKeeperSettings settings, ServiceDirectory directory, Supplier<InstanceWriter> writer) {
+    /**
+     * @param writer is asked when the module opens
+     * @param imports is called when the module opens
+     */
+    public ZooKeeperModule(
+            ZooKeeperSettings settings,
+            ServiceDirectory directory,
+            Supplier<InstanceWriter> writer,
+            Consumer<ZnodeImports> imports) {
+        this.imports = imports;
         this.directory = directory;
         this.writer = writer;
         this.tree = new ZnodeTree(settings.namespace());
@@ -50,6 +61,7 @@ public final class ZooKeeperModule implements ServerModule {
         ZnodeStore store = new ZnodeStore(context, tree);
         context.everyOnLeader(settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store));
         ServicePaths services = new ServicePaths(settings.servicePaths(), tree);
+        imports.accept(new TreeImports(context, tree, services));
         ServiceMirror started = new ServiceMirror(context, tree, services, directory, writer.get());
         mirror = started;
         started.start();

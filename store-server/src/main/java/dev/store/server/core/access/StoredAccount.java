@@ -34,7 +34,8 @@ public record StoredAccount<T>(String name, T content, long createdAtMs, long mo
                 entry.getLeaseId(),
                 entry.getCreatedAtMs(),
                 entry.getModifiedAtMs(),
-                entry.getModifiedBy());
+                entry.getModifiedBy(),
+                0);
         return of(RecordKey.parts(entry.getKey(), 1).get(0), found, parser);
     }
 }

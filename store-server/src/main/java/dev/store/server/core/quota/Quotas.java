@@ -1,6 +1,8 @@
 package dev.store.server.core.quota;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ImportLimit;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
@@ -11,6 +13,7 @@ import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.raft.keyspace.imports.ImportEquivalent;
 import dev.store.raft.v1.Command;
 import dev.store.server.core.read.Reads;
 import io.grpc.Context;
@@ -18,10 +21,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +115,7 @@ public final class Quotas implements AppliedListener {
             return null;
         }
         try {
-            return check(tenant, new UsageGrowth(namespace, command));
+            return check(tenant, new UsageGrowth(namespace, ImportEquivalent.of(command)));
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -134,6 +139,36 @@ public final class Quotas implements AppliedListener {
                 .thenCompose(view ->
                         reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
                 .thenAccept(tenant::requireRoom);
+    }
+
+    /** The quotas of a namespace that an import of this size counts against. */
+    public List<ImportLimit> limits(String namespace, long keys, long bytes, long newLeases) {
+        Tenant tenant = tenants.get(namespace);
+        if (tenant == null) {
+            return List.of();
+        }
+        StorageUsage used = tenant.size();
+        if (used == null) {
+            throw new StoreException(ErrorCode.NOT_READY, "this member is counting the usage of the namespace");
+        }
+        Quota quota = tenant.quota();
+        String of = " in the quota of namespace " + namespace;
+        return Stream.of(
+                        room("keys" + of, keys, used.keys(), quota.getKeys()),
+                        room("bytes" + of, bytes, used.bytes(), quota.getBytes()),
+                        room("leases" + of, newLeases, leases(namespace), quota.getLeases()))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<ImportLimit> room(String name, long needed, long used, long max) {
+        return max == 0
+                ? Optional.empty()
+                : Optional.of(ImportLimit.newBuilder()
+                        .setName(name)
+                        .setNeeded(needed)
+                        .setFree(max - used)
+                        .build());
     }
 
     /** The number of leases per namespace. Namespaces without leases are omitted. */

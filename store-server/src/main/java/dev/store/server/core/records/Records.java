@@ -2,6 +2,7 @@ package dev.store.server.core.records;
 
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
+import dev.store.raft.keyspace.imports.ImportEquivalent;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.grpc.UnaryResponses;
@@ -40,7 +41,7 @@ public final class Records {
      * no memory for the records that it adds.
      */
     public CompletableFuture<CommandResult> commit(Command command) {
-        return feed.rejection(command)
+        return feed.rejection(ImportEquivalent.of(command))
                 .map(CompletableFuture::<CommandResult>failedFuture)
                 .orElseGet(
                         () -> replica.propose(command, CallDeadline.remaining()).thenApply(UnaryResponses::successful));

@@ -5,10 +5,12 @@ package dev.store.server.core.records;
  * such as contents that can be read from the keyspace again, are not counted.
  */
 public final class ViewMemory {
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
     private final String of;
     private final long maxBytes;
     private volatile long heldBytes;
-    private volatile long spareBytes;
+    private volatile long spareBytes = UNKNOWN;
 
     /**
      * @param of what the memory is used for, as a plural noun
@@ -51,6 +53,11 @@ public final class ViewMemory {
     /** The room for a cache that gives way to records and calls. Only the service view has one. */
     public long cacheBytes() {
         return Math.max(maxBytes / 10, spareBytes);
+    }
+
+    /** The room for more records, within this budget and the overall one. */
+    public long freeBytes() {
+        return Math.min(maxBytes - heldBytes, spareBytes == UNKNOWN ? maxBytes : spareBytes);
     }
 
     boolean isFull() {

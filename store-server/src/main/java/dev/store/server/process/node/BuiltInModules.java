@@ -23,6 +23,7 @@ import dev.store.server.service.backup.BackupModule;
 import dev.store.server.service.configuration.ConfigModule;
 import dev.store.server.service.discovery.DiscoveryModule;
 import dev.store.server.service.events.EventsModule;
+import dev.store.server.service.imports.ImportModule;
 import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.locks.LockModule;
 import dev.store.server.service.maintenance.MaintenanceModule;
@@ -54,6 +55,7 @@ public final class BuiltInModules {
                         traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
                 new GatewayPublication(gateway, gateways, certificates, policies, services.known())));
         TrafficModule routing = new TrafficModule(traffic, policies, services.known());
+        ImportModule imports = new ImportModule();
         List<ServerModule> modules = new ArrayList<>(List.of(
                 new KvModule(),
                 new MaintenanceModule(),
@@ -67,6 +69,7 @@ public final class BuiltInModules {
                 new AuditModule(),
                 new QuotaModule(),
                 new BackupModule(),
+                imports,
                 new EventsModule()));
         for (Adapter adapter : Adapter.values()) {
             if (!adapters.isEnabled(adapter)) {
@@ -83,7 +86,9 @@ public final class BuiltInModules {
                         case XDS ->
                             new XdsModule(services.known(), policies, gateways, certificates, threads.watches());
                         case JSON -> new ConsoleModule();
-                        case ZOOKEEPER -> new ZooKeeperModule(settings.zookeeper(), services.known(), services::writer);
+                        case ZOOKEEPER ->
+                            new ZooKeeperModule(
+                                    settings.zookeeper(), services.known(), services::writer, imports::serveZnodes);
                     };
             modules.add(module);
         }

@@ -46,7 +46,7 @@ final class KeyHistory {
         KeyRecord put = event.current();
         if (put != null) {
             return KeyChange.newBuilder()
-                    .setEntry(put.toKeyValue(key, withValue))
+                    .setEntry(put.inEvent().toKeyValue(key, withValue))
                     .setValueSize(put.value().size())
                     .build();
         }

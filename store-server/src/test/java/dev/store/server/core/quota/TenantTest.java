@@ -53,6 +53,6 @@ class TenantTest {
     }
 
     private static KeyRecord record(int bytes) {
-        return new KeyRecord(ByteString.copyFrom(new byte[bytes]), 1, 1, 1, 0, 0, 0, "");
+        return new KeyRecord(ByteString.copyFrom(new byte[bytes]), 1, 1, 1, 0, 0, 0, "", 0);
     }
 }

@@ -36,7 +36,7 @@ class PolicyMemoryTest {
     }));
 
     private static KeyRecord row(ByteString value) {
-        return new KeyRecord(value, 1, 1, 1, 0, 1, 1, "");
+        return new KeyRecord(value, 1, 1, 1, 0, 1, 1, "", 0);
     }
 
     private static String policy(int service, int routes) {

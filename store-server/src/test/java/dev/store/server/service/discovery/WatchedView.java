@@ -54,7 +54,7 @@ final class WatchedView {
                 .setInstance(DiscoveryCalls.persistent(service, "host", id).setWeight((int) revision))
                 .build()
                 .toByteString();
-        apply(service, id, new KeyRecord(value, 1, revision, revision, 0, 1, 1, ""));
+        apply(service, id, new KeyRecord(value, 1, revision, revision, 0, 1, 1, "", 0));
     }
 
     void deregister(String service, String id) {

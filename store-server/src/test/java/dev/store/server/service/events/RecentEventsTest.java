@@ -45,7 +45,7 @@ class RecentEventsTest implements History {
 
     private static RevisionEvents put(long revision) {
         ByteString key = ScopedKey.of("quiet", ByteString.copyFromUtf8("key"));
-        KeyRecord value = new KeyRecord(ByteString.EMPTY, 1, revision, revision, 0, 0, 0, "");
+        KeyRecord value = new KeyRecord(ByteString.EMPTY, 1, revision, revision, 0, 0, 0, "", 0);
         return new RevisionEvents(revision, List.of(new KeyEvent(key, revision, value, null, 0, "")));
     }
 

@@ -25,7 +25,7 @@ class LockViewMemoryTest {
 
     private static KeyRecord stored(String owner, long revision) {
         LockWaiterRecord waiter = LockWaiterRecord.newBuilder().setOwner(owner).build();
-        return new KeyRecord(waiter.toByteString(), revision, revision, 1, 0, 1, 1, "");
+        return new KeyRecord(waiter.toByteString(), revision, revision, 1, 0, 1, 1, "", 0);
     }
 
     private static void apply(RecordView view, RecordKind kind, ByteString key, KeyRecord record, long revision) {

@@ -176,6 +176,6 @@ class WaitQueueTest {
     private static KeyRecord stored(long token, long revision) {
         ByteString value =
                 LockWaiterRecord.newBuilder().setOwner("o" + token).build().toByteString();
-        return new KeyRecord(value, token, revision, 1, 7, 0, 0, "");
+        return new KeyRecord(value, token, revision, 1, 7, 0, 0, "", 0);
     }
 }

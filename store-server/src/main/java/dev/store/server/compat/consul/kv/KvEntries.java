@@ -111,7 +111,8 @@ final class KvEntries {
         collect(found, entry);
         if (!CompanionKeys.isHidden(entry.getKey())) {
             bytes += entry.getKey().size() + entry.getValue().size();
-            newestModRevision = Math.max(newestModRevision, entry.getModRevision());
+            newestModRevision =
+                    Math.max(newestModRevision, Math.max(entry.getModRevision(), entry.getImportRevision()));
         }
     }
 
@@ -149,7 +150,7 @@ final class KvEntries {
         return revision;
     }
 
-    /** The highest mod revision of the entries; 0 if there are none. */
+    /** The revision of the last put or import of an entry; 0 if there are none. */
     long newestModRevision() {
         return newestModRevision;
     }

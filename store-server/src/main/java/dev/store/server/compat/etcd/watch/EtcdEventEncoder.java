@@ -25,7 +25,7 @@ public final class EtcdEventEncoder {
         KeyRecord before = event.previous();
         Event.Builder encoded = Event.newBuilder();
         if (current != null) {
-            encoded.setKv(EtcdKeyValues.of(key, current, true));
+            encoded.setKv(EtcdKeyValues.of(key, current.inEvent(), true));
         } else {
             encoded.setType(Event.EventType.DELETE)
                     .setKv(KeyValue.newBuilder().setKey(key).setModRevision(event.revision()));

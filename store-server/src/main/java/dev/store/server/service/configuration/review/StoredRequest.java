@@ -81,7 +81,8 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
                         0,
                         read.getCreatedAtMs(),
                         read.getModifiedAtMs(),
-                        read.getModifiedBy()));
+                        read.getModifiedBy(),
+                        0));
     }
 
     private static StoredRequest of(String namespace, KeyRecord row) {

@@ -42,7 +42,7 @@ class ConfigViewTest {
             100);
 
     private static KeyRecord row(MessageLite value, long revision) {
-        return new KeyRecord(value.toByteString(), revision, revision, 1, 0, 1, 1, "");
+        return new KeyRecord(value.toByteString(), revision, revision, 1, 0, 1, 1, "", 0);
     }
 
     private static ConfigRecord at(long version) {

@@ -56,7 +56,7 @@ class ServiceViewTest {
     }
 
     private static KeyRecord stored(Instance.Builder instance, long revision) {
-        return new KeyRecord(record(instance), revision, revision, 1, 0, 1, 1, "");
+        return new KeyRecord(record(instance), revision, revision, 1, 0, 1, 1, "", 0);
     }
 
     private static ByteString key(String node) {

@@ -141,7 +141,8 @@ final class SimulatedService {
         long next = revision + 1;
         KeyRecord record = value == null
                 ? null
-                : new KeyRecord(value.toByteString(), next, next, 1, kind == RecordKind.HEARTBEAT ? 1 : 0, ms, ms, "");
+                : new KeyRecord(
+                        value.toByteString(), next, next, 1, kind == RecordKind.HEARTBEAT ? 1 : 0, ms, ms, "", 0);
         RecordChange change = new RecordChange("default", kind, key, record, next, ms, "");
         stored.compute(key, (same, before) -> value == null ? null : change);
         transaction.add(change);
