@@ -15,7 +15,7 @@ from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 from store_client.v1 import zookeeper_pb2 as store_dot_v1_dot_zookeeper__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16store/v1/imports.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x18store/v1/zookeeper.proto\"8\n\x0bImportScope\x12\x10\n\x06prefix\x18\x01 \x01(\x0cH\x00\x12\x0f\n\x05znode\x18\x02 \x01(\tH\x00\x42\x06\n\x04kind\"\xc3\x01\n\x0bImportBatch\x12$\n\x05scope\x18\x01 \x01(\x0b\x32\x15.store.v1.ImportScope\x12\x17\n\x0fsource_revision\x18\x02 \x01(\x03\x12\'\n\x06leases\x18\x03 \x03(\x0b\x32\x17.store.v1.ImportedLease\x12#\n\x04keys\x18\x04 \x03(\x0b\x32\x15.store.v1.ImportedKey\x12\'\n\x06znodes\x18\x05 \x03(\x0b\x32\x17.store.v1.ImportedZnode\"G\n\rImportedLease\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x02 \x01(\x03\x12\x14\n\x0cremaining_ms\x18\x03 \x01(\x03\"\xd7\x01\n\x0bImportedKey\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\x1c\n\x0fif_mod_revision\x18\x02 \x01(\x03H\x00\x88\x01\x01\x12\x18\n\x10may_have_expired\x18\x03 \x01(\x08\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x12\r\n\x05value\x18\x05 \x01(\x0c\x12\x17\n\x0f\x63reate_revision\x18\x06 \x01(\x03\x12\x14\n\x0cmod_revision\x18\x07 \x01(\x03\x12\x0f\n\x07version\x18\x08 \x01(\x03\x12\x10\n\x08lease_id\x18\t \x01(\x03\x42\x12\n\x10_if_mod_revision\"\x9d\x02\n\rImportedZnode\x12\r\n\x05znode\x18\x01 \x01(\t\x12\'\n\x08\x65xpected\x18\x02 \x01(\x0b\x32\x15.store.v1.ZnodeStatus\x12\x18\n\x10may_have_expired\x18\x03 \x01(\x08\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x12\x11\n\x04\x64\x61ta\x18\x05 \x01(\x0cH\x00\x88\x01\x01\x12$\n\x03\x61\x63l\x18\x06 \x03(\x0b\x32\x17.store.v1.ZnodeAclEntry\x12!\n\x04type\x18\x07 \x01(\x0e\x32\x13.store.v1.ZnodeType\x12\x0e\n\x06ttl_ms\x18\x08 \x01(\x03\x12#\n\x04stat\x18\t \x01(\x0b\x32\x15.store.v1.ZnodeStatus\x12\x10\n\x08sequence\x18\n \x01(\x05\x42\x07\n\x05_data\"\x85\x01\n\rImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12$\n\x05\x62\x61tch\x18\x03 \x01(\x0b\x32\x15.store.v1.ImportBatchB\x0c\n\n_operation\"K\n\x0eImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0f\n\x07\x63hanged\x18\x02 \x01(\x08\"M\n\x12\x43heckImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12$\n\x05\x62\x61tch\x18\x02 \x01(\x0b\x32\x15.store.v1.ImportBatch\"\x80\x01\n\x13\x43heckImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12%\n\x06limits\x18\x02 \x03(\x0b\x32\x15.store.v1.ImportLimit\x12\x18\n\x10\x65xempt_from_acls\x18\x03 \x01(\x08\"9\n\x0bImportLimit\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06needed\x18\x02 \x01(\x03\x12\x0c\n\x04\x66ree\x18\x03 \x01(\x03\"d\n\x11ListWritesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12$\n\x05scope\x18\x02 \x01(\x0b\x32\x15.store.v1.ImportScope\x12\x16\n\x0e\x61\x66ter_revision\x18\x03 \x01(\x03\"k\n\x12ListWritesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x11\n\trevisions\x18\x02 \x03(\x03\x12\x18\n\x10through_revision\x18\x03 \x01(\x03\"1\n\x11ListZnodesRequest\x12\r\n\x05znode\x18\x01 \x01(\t\x12\r\n\x05start\x18\x02 \x01(\t\"z\n\x12ListZnodesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12&\n\x05nodes\x18\x02 \x03(\x0b\x32\x17.store.v1.ImportedZnode\x12\x12\n\nnext_start\x18\x03 \x01(\t2\x9d\x02\n\x07Imports\x12:\n\x05Write\x12\x17.store.v1.ImportRequest\x1a\x18.store.v1.ImportResponse\x12\x44\n\x05\x43heck\x12\x1c.store.v1.CheckImportRequest\x1a\x1d.store.v1.CheckImportResponse\x12G\n\nListWrites\x12\x1b.store.v1.ListWritesRequest\x1a\x1c.store.v1.ListWritesResponse\x12G\n\nListZnodes\x12\x1b.store.v1.ListZnodesRequest\x1a\x1c.store.v1.ListZnodesResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16store/v1/imports.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x18store/v1/zookeeper.proto\"8\n\x0bImportScope\x12\x10\n\x06prefix\x18\x01 \x01(\x0cH\x00\x12\x0f\n\x05znode\x18\x02 \x01(\tH\x00\x42\x06\n\x04kind\"\xd1\x01\n\x0bImportBatch\x12$\n\x05scope\x18\x01 \x01(\x0b\x32\x15.store.v1.ImportScope\x12\x17\n\x0fsource_revision\x18\x02 \x01(\x03\x12\'\n\x06leases\x18\x03 \x03(\x0b\x32\x17.store.v1.ImportedLease\x12#\n\x04keys\x18\x04 \x03(\x0b\x32\x15.store.v1.ImportedKey\x12\'\n\x06znodes\x18\x05 \x03(\x0b\x32\x17.store.v1.ImportedZnode\x12\x0c\n\x04live\x18\x0f \x01(\x08\"G\n\rImportedLease\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x02 \x01(\x03\x12\x14\n\x0cremaining_ms\x18\x03 \x01(\x03\"\xd7\x01\n\x0bImportedKey\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\x1c\n\x0fif_mod_revision\x18\x02 \x01(\x03H\x00\x88\x01\x01\x12\x18\n\x10may_have_expired\x18\x03 \x01(\x08\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x12\r\n\x05value\x18\x05 \x01(\x0c\x12\x17\n\x0f\x63reate_revision\x18\x06 \x01(\x03\x12\x14\n\x0cmod_revision\x18\x07 \x01(\x03\x12\x0f\n\x07version\x18\x08 \x01(\x03\x12\x10\n\x08lease_id\x18\t \x01(\x03\x42\x12\n\x10_if_mod_revision\"\xc8\x02\n\rImportedZnode\x12\r\n\x05znode\x18\x01 \x01(\t\x12\'\n\x08\x65xpected\x18\x02 \x01(\x0b\x32\x15.store.v1.ZnodeStatus\x12\x18\n\x10may_have_expired\x18\x03 \x01(\x08\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x12\x11\n\x04\x64\x61ta\x18\x05 \x01(\x0cH\x00\x88\x01\x01\x12$\n\x03\x61\x63l\x18\x06 \x03(\x0b\x32\x17.store.v1.ZnodeAclEntry\x12!\n\x04type\x18\x07 \x01(\x0e\x32\x13.store.v1.ZnodeType\x12\x0e\n\x06ttl_ms\x18\x08 \x01(\x03\x12#\n\x04stat\x18\t \x01(\x0b\x32\x15.store.v1.ZnodeStatus\x12\x10\n\x08sequence\x18\n \x01(\x05\x12)\n\x07holders\x18\x0b \x03(\x0b\x32\x18.store.v1.ZnodeAclHolderB\x07\n\x05_data\"Z\n\x0eZnodeAclHolder\x12&\n\x05\x65ntry\x18\x01 \x01(\x0b\x32\x17.store.v1.ZnodeAclEntry\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\r\n\x05roles\x18\x03 \x03(\t\"\x85\x01\n\rImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12$\n\x05\x62\x61tch\x18\x03 \x01(\x0b\x32\x15.store.v1.ImportBatchB\x0c\n\n_operation\"K\n\x0eImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0f\n\x07\x63hanged\x18\x02 \x01(\x08\"M\n\x12\x43heckImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12$\n\x05\x62\x61tch\x18\x02 \x01(\x0b\x32\x15.store.v1.ImportBatch\"\x80\x01\n\x13\x43heckImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12%\n\x06limits\x18\x02 \x03(\x0b\x32\x15.store.v1.ImportLimit\x12\x18\n\x10\x65xempt_from_acls\x18\x03 \x01(\x08\"9\n\x0bImportLimit\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06needed\x18\x02 \x01(\x03\x12\x0c\n\x04\x66ree\x18\x03 \x01(\x03\"d\n\x11ListWritesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12$\n\x05scope\x18\x02 \x01(\x0b\x32\x15.store.v1.ImportScope\x12\x16\n\x0e\x61\x66ter_revision\x18\x03 \x01(\x03\"k\n\x12ListWritesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x11\n\trevisions\x18\x02 \x03(\x03\x12\x18\n\x10through_revision\x18\x03 \x01(\x03\"1\n\x11ListZnodesRequest\x12\r\n\x05znode\x18\x01 \x01(\t\x12\r\n\x05start\x18\x02 \x01(\t\"z\n\x12ListZnodesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12&\n\x05nodes\x18\x02 \x03(\x0b\x32\x17.store.v1.ImportedZnode\x12\x12\n\nnext_start\x18\x03 \x01(\t2\x9d\x02\n\x07Imports\x12:\n\x05Write\x12\x17.store.v1.ImportRequest\x1a\x18.store.v1.ImportResponse\x12\x44\n\x05\x43heck\x12\x1c.store.v1.CheckImportRequest\x1a\x1d.store.v1.CheckImportResponse\x12G\n\nListWrites\x12\x1b.store.v1.ListWritesRequest\x1a\x1c.store.v1.ListWritesResponse\x12G\n\nListZnodes\x12\x1b.store.v1.ListZnodesRequest\x1a\x1c.store.v1.ListZnodesResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.imports_pb2', globals())
@@ -26,31 +26,33 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _IMPORTSCOPE._serialized_start=85
   _IMPORTSCOPE._serialized_end=141
   _IMPORTBATCH._serialized_start=144
-  _IMPORTBATCH._serialized_end=339
-  _IMPORTEDLEASE._serialized_start=341
-  _IMPORTEDLEASE._serialized_end=412
-  _IMPORTEDKEY._serialized_start=415
-  _IMPORTEDKEY._serialized_end=630
-  _IMPORTEDZNODE._serialized_start=633
-  _IMPORTEDZNODE._serialized_end=918
-  _IMPORTREQUEST._serialized_start=921
-  _IMPORTREQUEST._serialized_end=1054
-  _IMPORTRESPONSE._serialized_start=1056
-  _IMPORTRESPONSE._serialized_end=1131
-  _CHECKIMPORTREQUEST._serialized_start=1133
-  _CHECKIMPORTREQUEST._serialized_end=1210
-  _CHECKIMPORTRESPONSE._serialized_start=1213
-  _CHECKIMPORTRESPONSE._serialized_end=1341
-  _IMPORTLIMIT._serialized_start=1343
-  _IMPORTLIMIT._serialized_end=1400
-  _LISTWRITESREQUEST._serialized_start=1402
-  _LISTWRITESREQUEST._serialized_end=1502
-  _LISTWRITESRESPONSE._serialized_start=1504
-  _LISTWRITESRESPONSE._serialized_end=1611
-  _LISTZNODESREQUEST._serialized_start=1613
-  _LISTZNODESREQUEST._serialized_end=1662
-  _LISTZNODESRESPONSE._serialized_start=1664
-  _LISTZNODESRESPONSE._serialized_end=1786
-  _IMPORTS._serialized_start=1789
-  _IMPORTS._serialized_end=2074
+  _IMPORTBATCH._serialized_end=353
+  _IMPORTEDLEASE._serialized_start=355
+  _IMPORTEDLEASE._serialized_end=426
+  _IMPORTEDKEY._serialized_start=429
+  _IMPORTEDKEY._serialized_end=644
+  _IMPORTEDZNODE._serialized_start=647
+  _IMPORTEDZNODE._serialized_end=975
+  _ZNODEACLHOLDER._serialized_start=977
+  _ZNODEACLHOLDER._serialized_end=1067
+  _IMPORTREQUEST._serialized_start=1070
+  _IMPORTREQUEST._serialized_end=1203
+  _IMPORTRESPONSE._serialized_start=1205
+  _IMPORTRESPONSE._serialized_end=1280
+  _CHECKIMPORTREQUEST._serialized_start=1282
+  _CHECKIMPORTREQUEST._serialized_end=1359
+  _CHECKIMPORTRESPONSE._serialized_start=1362
+  _CHECKIMPORTRESPONSE._serialized_end=1490
+  _IMPORTLIMIT._serialized_start=1492
+  _IMPORTLIMIT._serialized_end=1549
+  _LISTWRITESREQUEST._serialized_start=1551
+  _LISTWRITESREQUEST._serialized_end=1651
+  _LISTWRITESRESPONSE._serialized_start=1653
+  _LISTWRITESRESPONSE._serialized_end=1760
+  _LISTZNODESREQUEST._serialized_start=1762
+  _LISTZNODESREQUEST._serialized_end=1811
+  _LISTZNODESRESPONSE._serialized_start=1813
+  _LISTZNODESRESPONSE._serialized_end=1935
+  _IMPORTS._serialized_start=1938
+  _IMPORTS._serialized_end=2223
 # @@protoc_insertion_point(module_scope)

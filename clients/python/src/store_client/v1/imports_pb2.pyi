@@ -55,6 +55,7 @@ class ImportBatch(google.protobuf.message.Message):
     LEASES_FIELD_NUMBER: builtins.int
     KEYS_FIELD_NUMBER: builtins.int
     ZNODES_FIELD_NUMBER: builtins.int
+    LIVE_FIELD_NUMBER: builtins.int
     @property
     def scope(self) -> global___ImportScope: ...
     source_revision: builtins.int
@@ -68,6 +69,10 @@ class ImportBatch(google.protobuf.message.Message):
     @property
     def znodes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportedZnode]:
         """Applied in order, so a parent is created before its children, and deleted after them."""
+    live: builtins.bool
+    """For a subtree that clients are using. Every parent then counts a created or deleted child as it does for a client,
+    and the sequence counter and the pzxid of an existing node never fall.
+    """
     def __init__(
         self,
         *,
@@ -76,9 +81,10 @@ class ImportBatch(google.protobuf.message.Message):
         leases: collections.abc.Iterable[global___ImportedLease] | None = ...,
         keys: collections.abc.Iterable[global___ImportedKey] | None = ...,
         znodes: collections.abc.Iterable[global___ImportedZnode] | None = ...,
+        live: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["scope", b"scope"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["keys", b"keys", "leases", b"leases", "scope", b"scope", "source_revision", b"source_revision", "znodes", b"znodes"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["keys", b"keys", "leases", b"leases", "live", b"live", "scope", b"scope", "source_revision", b"source_revision", "znodes", b"znodes"]) -> None: ...
 
 global___ImportBatch = ImportBatch
 
@@ -170,6 +176,7 @@ class ImportedZnode(google.protobuf.message.Message):
     TTL_MS_FIELD_NUMBER: builtins.int
     STAT_FIELD_NUMBER: builtins.int
     SEQUENCE_FIELD_NUMBER: builtins.int
+    HOLDERS_FIELD_NUMBER: builtins.int
     znode: builtins.str
     """The path."""
     @property
@@ -194,6 +201,8 @@ class ImportedZnode(google.protobuf.message.Message):
         """
     sequence: builtins.int
     """The number of the next sequential child."""
+    @property
+    def holders(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ZnodeAclHolder]: ...
     def __init__(
         self,
         *,
@@ -207,12 +216,40 @@ class ImportedZnode(google.protobuf.message.Message):
         ttl_ms: builtins.int = ...,
         stat: store_client.v1.zookeeper_pb2.ZnodeStatus | None = ...,
         sequence: builtins.int = ...,
+        holders: collections.abc.Iterable[global___ZnodeAclHolder] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_data", b"_data", "data", b"data", "expected", b"expected", "stat", b"stat"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "delete", b"delete", "expected", b"expected", "may_have_expired", b"may_have_expired", "sequence", b"sequence", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type", "znode", b"znode"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "delete", b"delete", "expected", b"expected", "holders", b"holders", "may_have_expired", b"may_have_expired", "sequence", b"sequence", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type", "znode", b"znode"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_data", b"_data"]) -> typing_extensions.Literal["data"] | None: ...
 
 global___ImportedZnode = ImportedZnode
+
+@typing_extensions.final
+class ZnodeAclHolder(google.protobuf.message.Message):
+    """The owner of a Store token whose digest is in an ACL. The entry also matches the tokens that replace that token."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    ENTRY_FIELD_NUMBER: builtins.int
+    PRINCIPAL_FIELD_NUMBER: builtins.int
+    ROLES_FIELD_NUMBER: builtins.int
+    @property
+    def entry(self) -> store_client.v1.zookeeper_pb2.ZnodeAclEntry:
+        """One of the node's entries."""
+    principal: builtins.str
+    @property
+    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        entry: store_client.v1.zookeeper_pb2.ZnodeAclEntry | None = ...,
+        principal: builtins.str = ...,
+        roles: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "principal", b"principal", "roles", b"roles"]) -> None: ...
+
+global___ZnodeAclHolder = ZnodeAclHolder
 
 @typing_extensions.final
 class ImportRequest(google.protobuf.message.Message):

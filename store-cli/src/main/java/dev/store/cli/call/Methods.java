@@ -19,6 +19,8 @@ import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.ForgetServiceResponse;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.GetZnodeRequest;
+import dev.store.api.v1.GetZnodeResponse;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.HashResponse;
 import dev.store.api.v1.ImportRequest;
@@ -47,6 +49,8 @@ import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResponse;
+import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.RemoveRequest;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
@@ -157,6 +161,14 @@ public final class Methods {
 
     public static Method<SnapshotRequest, SnapshotChunk> snapshot() {
         return read("/store.v1.Maintenance/Snapshot", SnapshotChunk.parser());
+    }
+
+    public static Method<GetZnodeRequest, GetZnodeResponse> getZnode() {
+        return read("/store.v1.Znodes/Get", GetZnodeResponse.parser());
+    }
+
+    public static Method<RegisterRequest, RegisterResponse> register() {
+        return write("/store.v1.Discovery/Register", RegisterResponse.parser());
     }
 
     public static Method<DeregisterRequest, DeregisterResponse> deregister() {

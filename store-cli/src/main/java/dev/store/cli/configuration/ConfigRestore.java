@@ -6,17 +6,18 @@ import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.ExportedMessages;
 import dev.store.cli.command.RestorePlan;
-import dev.store.cli.layouts.FileTree;
 import dev.store.cli.print.Json;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -39,6 +40,12 @@ public final class ConfigRestore implements RestorePlan {
                 description = "Include this secret, which needs the setting secrets.key-file; may be repeated.")
         List<String> secrets = new ArrayList<>();
 
+        @Option(
+                names = "--all-secrets",
+                order = 7,
+                description = "Include all secrets of the selected groups or namespace.")
+        boolean allSecrets;
+
         @Mixin
         final ReviewOptions review = new ReviewOptions();
 
@@ -50,9 +57,24 @@ public final class ConfigRestore implements RestorePlan {
             return secrets;
         }
 
+        public void includeAllSecrets() {
+            allSecrets = true;
+        }
+
+        public boolean includesAllSecrets() {
+            return allSecrets;
+        }
+
+        public boolean hasSecretOption() {
+            return allSecrets || !secrets.isEmpty();
+        }
+
         /** Checks the names, given whether the restore includes configuration. */
         public void validate(boolean selected) {
             var unused = selection().groupsToRead();
+            if (allSecrets && !selected) {
+                throw new IllegalArgumentException("--all-secrets: no entries are selected (expected: --group too)");
+            }
             for (String secret : secrets) {
                 if (!selected || !(groups.isEmpty() || groups.contains(ConfigSet.group(secret)))) {
                     throw new IllegalArgumentException(
@@ -93,6 +115,7 @@ public final class ConfigRestore implements RestorePlan {
     private final ChangePlan plan;
     private final PlanRequests requests;
     private final PlanWrites writes;
+    private final List<String> leftOut = new ArrayList<>();
 
     /** @param exported the directory with the files of the server's {@code NamespaceExport} */
     public ConfigRestore(
@@ -110,8 +133,17 @@ public final class ConfigRestore implements RestorePlan {
         ConfigSet wanted = read(exported);
         ConfigSet present = target.read(groups, false);
         options.selection().requireFound(wanted, present);
-        PlanCommand.revealSecrets(options.secrets, wanted, target, present);
-        this.plan = new ChangePlan(wanted, present, options.secrets, prune);
+        Set<String> secrets = new TreeSet<>(options.secrets);
+        for (String secret : secretNames(wanted, present)) {
+            if (options.allSecrets) {
+                secrets.add(secret);
+            } else if (!secrets.contains(secret)
+                    && mayDiffer(wanted.entries.get(secret), present.entries.get(secret), prune)) {
+                leftOut.add("secret " + secret + ": pass --all-secrets, or name it with --secret");
+            }
+        }
+        PlanCommand.revealSecrets(List.copyOf(secrets), wanted, target, present);
+        this.plan = new ChangePlan(wanted, present, secrets, prune);
         ContentWarnings.fromServer(
                 command.context,
                 plan.kept.keySet().stream()
@@ -131,20 +163,33 @@ public final class ConfigRestore implements RestorePlan {
         ContentWarnings.fromServer(command.context, plan.missingSecrets());
     }
 
-    private static ConfigSet read(Path exported) throws IOException {
-        if (Files.size(exported.resolve("entries")) + Files.size(exported.resolve("schemas")) > FileTree.MAX_BYTES) {
-            throw new IllegalArgumentException("the entries in the backup are too large (expected: at most "
-                    + FileTree.MAX_BYTES + " bytes; select fewer with --group)");
+    private static List<String> secretNames(ConfigSet wanted, ConfigSet present) {
+        return Stream.of(wanted, present)
+                .flatMap(set -> set.entries.entrySet().stream())
+                .filter(entry -> entry.getValue().isSecret())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .toList();
+    }
+
+    /** Without its content, a secret is known to be unchanged only if it is the same publication. */
+    private static boolean mayDiffer(
+            ConfigSet.@Nullable Entry wanted, ConfigSet.@Nullable Entry present, boolean prune) {
+        if (wanted == null) {
+            return prune;
         }
+        return present == null
+                || present.version() != wanted.version()
+                || present.publishedAtMs() != wanted.publishedAtMs();
+    }
+
+    private static ConfigSet read(Path exported) throws IOException {
         ConfigSet set = new ConfigSet();
-        try (InputStream entries = new BufferedInputStream(Files.newInputStream(exported.resolve("entries")));
-                InputStream schemas = new BufferedInputStream(Files.newInputStream(exported.resolve("schemas")))) {
-            for (ConfigEntry entry; (entry = ConfigEntry.parseDelimitedFrom(entries)) != null; ) {
-                set.entries.put(ConfigText.name(entry.getKey()), ConfigSet.Entry.of(entry));
-            }
-            for (ConfigSchema schema; (schema = ConfigSchema.parseDelimitedFrom(schemas)) != null; ) {
-                set.schemas.put(ConfigSet.name(schema), schema);
-            }
+        for (ConfigEntry entry : ExportedMessages.read(exported.resolve("entries"), ConfigEntry.parser())) {
+            set.entries.put(ConfigText.name(entry.getKey()), ConfigSet.Entry.of(entry));
+        }
+        for (ConfigSchema schema : ExportedMessages.read(exported.resolve("schemas"), ConfigSchema.parser())) {
+            set.schemas.put(ConfigSet.name(schema), schema);
         }
         return set;
     }
@@ -157,6 +202,11 @@ public final class ConfigRestore implements RestorePlan {
     @Override
     public boolean isEmpty() {
         return plan.isEmpty();
+    }
+
+    @Override
+    public List<String> leftOut() {
+        return leftOut;
     }
 
     @Override

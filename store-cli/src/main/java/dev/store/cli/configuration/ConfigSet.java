@@ -25,20 +25,22 @@ final class ConfigSet {
      * @param draft its {@code keep} fields mark the metadata that a directory does not state; an entry of a target has no content
      * @param checksum the SHA-256 of the content; empty if the content is unknown
      * @param version 0 in a directory
+     * @param publishedAtMs when that version was published
      * @param file the files that it comes from; empty in a namespace
      */
-    record Entry(ConfigDraft draft, ByteString checksum, long version, String file) {
+    record Entry(ConfigDraft draft, ByteString checksum, long version, long publishedAtMs, String file) {
         static Entry of(ConfigDraft draft, String file) {
             return new Entry(
                     draft,
                     ByteString.copyFrom(
                             Sha256.newDigest().digest(draft.getContent().toByteArray())),
                     0,
+                    0,
                     file);
         }
 
         static Entry withoutContent(ConfigDraft draft) {
-            return new Entry(draft, ByteString.EMPTY, 0, "");
+            return new Entry(draft, ByteString.EMPTY, 0, 0, "");
         }
 
         static Entry of(ConfigEntry stored) {
@@ -51,7 +53,7 @@ final class ConfigSet {
                     .setDescription(stored.getDescription())
                     .setSecret(stored.getSecret())
                     .build();
-            return new Entry(draft, stored.getChecksum(), stored.getVersion(), "");
+            return new Entry(draft, stored.getChecksum(), stored.getVersion(), stored.getPublishedAtMs(), "");
         }
 
         boolean isKnown() {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
         description = {
             "Without a selection, the command creates a node's data directory, which must be empty. Stop all nodes, run it on"
                     + " each voter with the same --at, and start them again.",
-            "With --namespace, --group or --prefix, it shows how those keys and configuration entries differ from the backup,"
-                    + " and then writes them to the running cluster as new versions."
+            "With a selection such as --namespace, --group, --prefix, --service or --znode, it shows how that data differs from the backup,"
+                    + " and then writes it to the running cluster as new versions."
         },
         footer = {
             "",

@@ -2,39 +2,29 @@ package dev.store.cli.snapshots;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.Compare;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.KeySelector;
-import dev.store.api.v1.OperationId;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
-import dev.store.cli.command.OperationIds;
-import dev.store.cli.error.ExitCode;
-import dev.store.cli.error.LocalFailure;
 import org.jspecify.annotations.Nullable;
 
 /** Writes keys in transactions that fail if one of their keys has changed since it was read. */
 final class GuardedWrites {
 
-    private final BlockingClient client;
+    private final RestoreWriter writer;
     private final String namespace;
     private final Txn.Builder batch = Txn.newBuilder();
 
-    /** One client id for all transactions, because the cluster keeps a session for each. */
-    private final OperationId.Builder operation = OperationIds.next().toBuilder();
-
     private int batchBytes;
-    private long written;
 
     GuardedWrites(BlockingClient client, String namespace) {
-        this.client = client;
+        this.writer = new RestoreWriter(client, "Keys");
         this.namespace = namespace;
     }
 
@@ -64,33 +54,20 @@ final class GuardedWrites {
         if (batch.getThenCount() == 0) {
             return;
         }
-        TxnRequest request = TxnRequest.newBuilder()
-                .setNamespace(namespace)
-                .setOperation(operation)
-                .setTxn(batch)
-                .build();
-        String progress =
-                "Keys restored so far: " + written + ". Run the command again to compare and restore the rest.";
-        try {
-            if (!client.unary(Methods.txn(), request).getResult().getSucceeded()) {
-                throw new LocalFailure(
-                        ErrorCode.VERSION_CONFLICT.name(),
-                        "a key from " + key(0) + " to " + key(batch.getComparesCount() - 1)
-                                + " has changed since the comparison",
-                        progress,
-                        ExitCode.CONFLICT);
-            }
-        } catch (StoreException e) {
-            throw new LocalFailure(e.code().name(), String.valueOf(e.getMessage()), progress, ExitCode.of(e.code()));
+        TxnRequest.Builder request =
+                TxnRequest.newBuilder().setNamespace(namespace).setTxn(batch);
+        if (!writer.send(Methods.txn(), id -> request.setOperation(id).build())
+                .getResult()
+                .getSucceeded()) {
+            throw writer.conflict("a key from " + key(0) + " to " + key(batch.getComparesCount() - 1));
         }
-        written += batch.getThenCount();
-        operation.setSequence(operation.getSequence() + 1).setAcknowledgedBelow(operation.getSequence());
+        writer.count(batch.getThenCount());
         batch.clear();
         batchBytes = 0;
     }
 
     long written() {
-        return written;
+        return writer.written();
     }
 
     private String key(int index) {

@@ -58,6 +58,8 @@ final class KeyRestore implements RestorePlan {
     /** The key that is being compared, and the companion keys with its Consul flags and lock, which follow it in key order. */
     private final List<Pair> pending = new ArrayList<>();
 
+    private final List<String> leftOut = new ArrayList<>();
+
     /** One key in the cluster and in the backup. */
     private record Pair(KeyValue present, KeyValue wanted) {
         ByteString key() {
@@ -72,6 +74,11 @@ final class KeyRestore implements RestorePlan {
                     .findAny()
                     .map(suffix -> key.substring(0, key.size() - suffix.size()))
                     .orElse(key);
+        }
+
+        /** Whether a key with a lease has replaced a lasting one, whose value is therefore lost. */
+        boolean isTakenOver() {
+            return exists(wanted) && wanted.getLeaseId() == 0 && present.getLeaseId() != 0;
         }
 
         boolean isLeased() {
@@ -165,6 +172,9 @@ final class KeyRestore implements RestorePlan {
 
     private void planPending(OutputStream out) throws IOException {
         boolean leased = pending.stream().anyMatch(Pair::isLeased);
+        if (leased && pending.get(0).isTakenOver()) {
+            leftOut.add("key " + Text.line(pending.get(0).key()) + ": it has a lease now; delete it first");
+        }
         for (Pair pair : pending) {
             Pair base = pending.get(0);
             if (leased) {
@@ -230,6 +240,11 @@ final class KeyRestore implements RestorePlan {
     @Override
     public boolean isEmpty() {
         return count(Outcome.CREATE) + count(Outcome.UPDATE) + count(Outcome.DELETE) == 0;
+    }
+
+    @Override
+    public List<String> leftOut() {
+        return leftOut;
     }
 
     @Override

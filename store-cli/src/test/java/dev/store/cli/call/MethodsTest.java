@@ -9,6 +9,7 @@ import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.MaintenanceGrpc;
+import dev.store.api.v1.ZnodesGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ class MethodsTest {
         Map<String, MethodDescriptor<?, ?>> protocol = new HashMap<>();
         for (var service : List.of(
                 KVGrpc.getServiceDescriptor(),
+                ZnodesGrpc.getServiceDescriptor(),
                 ImportsGrpc.getServiceDescriptor(),
                 LeaseGrpc.getServiceDescriptor(),
                 LocksGrpc.getServiceDescriptor(),
@@ -46,6 +48,6 @@ class MethodsTest {
                     .isEqualTo(response.getClass());
             paths.add(method.path());
         }
-        assertThat(paths).hasSize(28).doesNotHaveDuplicates();
+        assertThat(paths).hasSize(34).doesNotHaveDuplicates();
     }
 }

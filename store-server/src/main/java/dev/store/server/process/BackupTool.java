@@ -1,6 +1,5 @@
 package dev.store.server.process;
 
-import com.google.protobuf.ByteString;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
 import dev.store.raft.consensus.snapshot.StateRestore;
@@ -125,24 +124,11 @@ final class BackupTool {
     }
 
     private void export(Path scratch) throws IOException {
-        String prefix = request.getProperty("prefix");
-        List<String> groups = list("groups");
-        boolean all = prefix == null && groups.isEmpty();
         try (Keyspace state = rebuild(find(), scratch);
                 KeyspaceView view = state.view()) {
             NamespaceExport export = new NamespaceExport(
                     view, Scope.user(request.getProperty("namespace", "")).namespace(), scratch);
-            if (all || prefix != null) {
-                export.keys(ByteString.copyFromUtf8(prefix == null ? "" : prefix));
-            }
-            export.entries(
-                    group -> all || groups.contains(group),
-                    list("secrets"),
-                    settings.secrets().keyFile());
-            export.schemas(group -> all || groups.contains(group));
-            if (all) {
-                export.reportOmissions(this::warn);
-            }
+            export.write(request, settings.secrets().keyFile(), this::warn);
         }
     }
 

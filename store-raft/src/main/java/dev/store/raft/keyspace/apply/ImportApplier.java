@@ -94,8 +94,7 @@ final class ImportApplier {
 
     private void stageZnodes(PermissionSet granted, Mutation mutation) {
         StagedTree tree = new StagedTree(records, scope, revision);
-        ZnodeImporter importer =
-                new ZnodeImporter(tree, batch.getScope().getZnode(), new ZnodePermissions(granted, scope.namespace()));
+        ZnodeImporter importer = new ZnodeImporter(tree, batch, new ZnodePermissions(granted, scope.namespace()));
         for (int i = 0; i < batch.getZnodesCount(); i++) {
             importer.stage(
                     batch.getZnodes(i), command.getImportBatch().getAcls(i).getEntriesList());

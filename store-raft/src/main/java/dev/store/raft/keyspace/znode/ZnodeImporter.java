@@ -3,6 +3,7 @@ package dev.store.raft.keyspace.znode;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportedZnode;
 import dev.store.api.v1.ZnodeStatus;
 import dev.store.raft.v1.ZnodeAcl;
@@ -18,12 +19,14 @@ public final class ZnodeImporter {
 
     private final StagedTree tree;
     private final String root;
+    private final boolean live;
     private final ZnodePermissions permissions;
 
     /** @param permissions the grants of the caller's roles, whatever the mode of access control */
-    public ZnodeImporter(StagedTree tree, String root, ZnodePermissions permissions) {
+    public ZnodeImporter(StagedTree tree, ImportBatch batch, ZnodePermissions permissions) {
         this.tree = tree;
-        this.root = root;
+        this.root = batch.getScope().getZnode();
+        this.live = batch.getLive();
         this.permissions = permissions;
     }
 
@@ -96,6 +99,15 @@ public final class ZnodeImporter {
         } else {
             tree.set(path, node);
         }
+        if (live && present != null) {
+            // Clients may have created children since the caller read the counter, which wraps around.
+            boolean rises = wanted.getSequence() - present.created() > 0;
+            tree.importCounts(
+                    path,
+                    rises ? wanted.getSequence() : present.created(),
+                    rises ? tree.revision() : present.childZxid());
+            return;
+        }
         long pzxid = zxid(wanted.getStat().getPzxid(), tree.revision());
         // A node that has never had a child has no children record, which keeps a new container from expiring.
         boolean keepsRecord = present != null && present.childZxid() != 0 && present.children() > 0;
@@ -111,7 +123,7 @@ public final class ZnodeImporter {
             throw conflict(parentPath, "is missing or ephemeral");
         }
         change.run();
-        if (!path.equals(root)) {
+        if (!live && !path.equals(root)) {
             tree.importCounts(parentPath, parent.created(), Math.max(1, parent.pzxid()));
         }
     }

@@ -8,6 +8,7 @@ import dev.store.api.v1.ImportedZnode;
 import dev.store.api.v1.ListZnodesRequest;
 import dev.store.api.v1.ListZnodesResponse;
 import dev.store.api.v1.ZnodeAclEntry;
+import dev.store.api.v1.ZnodeAclHolder;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -54,7 +55,7 @@ final class TreeImports implements ZnodeImports {
         ImportCommand.Builder command = ImportCommand.newBuilder();
         ImportBatch.Builder stripped = batch.toBuilder().clearZnodes();
         for (ImportedZnode node : batch.getZnodesList()) {
-            ImportedZnode.Builder change = node.toBuilder().clearAcl();
+            ImportedZnode.Builder change = node.toBuilder().clearAcl().clearHolders();
             // Limits must see the replacement of a missing node as a creation, and must not credit its deletion.
             if ((node.getMayHaveExpired() || !node.hasExpected()) && find(node.getZnode()) == null) {
                 if (node.getDelete()) {
@@ -90,7 +91,26 @@ final class TreeImports implements ZnodeImports {
         if (resolved.getError() != 0) {
             throw Requests.invalid("acl of " + node.getZnode() + ": invalid (expected: one that setACL accepts)");
         }
-        return resolved.getAclList();
+        Requests.between("number of holders", node.getHoldersCount(), 0, node.getAclCount());
+        return resolved.getAclList().stream()
+                .map(entry -> withHolder(entry, node))
+                .toList();
+    }
+
+    private static ZnodeAcl withHolder(ZnodeAcl entry, ImportedZnode node) {
+        for (ZnodeAclHolder holder : node.getHoldersList()) {
+            // An empty principal would match every identity that is not a token.
+            if (!holder.getPrincipal().isEmpty()
+                    && holder.getEntry().equals(ZnodeMessages.aclEntry(entry).build())) {
+                ZnodeAcl.Builder held = entry.toBuilder();
+                held.getIdentityBuilder()
+                        .getHolderBuilder()
+                        .setPrincipal(holder.getPrincipal())
+                        .addAllRoles(holder.getRolesList());
+                return held.build();
+            }
+        }
+        return entry;
     }
 
     @Override

@@ -5,11 +5,12 @@ import dev.store.api.v1.ZnodeAclEntry;
 import dev.store.api.v1.ZnodeInfo;
 import dev.store.api.v1.ZnodeStatus;
 import dev.store.raft.keyspace.znode.Znode;
+import dev.store.raft.v1.TokenHolder;
 import dev.store.raft.v1.ZnodeAcl;
 import dev.store.raft.v1.ZnodeStat;
 
 /** Converts nodes of the tree to the messages of {@code store.v1}. */
-final class ZnodeMessages {
+public final class ZnodeMessages {
     private ZnodeMessages() {}
 
     /** A node that its ACL hides from the caller. */
@@ -39,18 +40,27 @@ final class ZnodeMessages {
     }
 
     /** A node with the hashes of its ACL, in the form that an import takes. */
-    static ImportedZnode importable(String path, Znode node) {
+    public static ImportedZnode importable(String path, Znode node) {
         ImportedZnode.Builder message = ImportedZnode.newBuilder()
                 .setZnode(path)
                 .setType(node.value().getMode())
                 .setTtlMs(node.value().getTtlMs())
                 .setStat(status(node.stat()))
                 .setSequence(node.created());
-        node.value().getAclList().forEach(entry -> message.addAcl(aclEntry(entry)));
+        for (ZnodeAcl entry : node.value().getAclList()) {
+            message.addAcl(aclEntry(entry));
+            if (entry.getIdentity().hasHolder()) {
+                TokenHolder holder = entry.getIdentity().getHolder();
+                message.addHoldersBuilder()
+                        .setEntry(aclEntry(entry))
+                        .setPrincipal(holder.getPrincipal())
+                        .addAllRoles(holder.getRolesList());
+            }
+        }
         return (node.value().hasData() ? message.setData(node.value().getData()) : message).build();
     }
 
-    private static ZnodeAclEntry.Builder aclEntry(ZnodeAcl entry) {
+    static ZnodeAclEntry.Builder aclEntry(ZnodeAcl entry) {
         return ZnodeAclEntry.newBuilder()
                 .setScheme(entry.getIdentity().getScheme())
                 .setId(entry.getIdentity().getText())

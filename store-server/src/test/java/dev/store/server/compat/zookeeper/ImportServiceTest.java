@@ -111,6 +111,24 @@ class ImportServiceTest {
     }
 
     @Test
+    void aLiveImportKeepsACounterThatHasRisenSinceItWasRead() throws Exception {
+        write("/live", node("/live").setSequence(7));
+        client.create("/live/n", "", CreateMode.PERSISTENT_SEQUENTIAL);
+        Stat before = client.exists("/live", false);
+        ImportedZnode.Builder stale = node("/live").setSequence(7);
+        write(ImportBatch.newBuilder()
+                .setScope(ImportScope.newBuilder().setZnode("/live"))
+                .setSourceRevision(ZXID)
+                .setLive(true)
+                .addZnodes(stale.setExpected(stale.getStat())));
+        client.sync("/live");
+
+        assertThat(client.exists("/live", false)).isEqualTo(before);
+        assertThat(client.create("/live/n", "", CreateMode.PERSISTENT_SEQUENTIAL))
+                .isEqualTo("/live/n0000000008");
+    }
+
+    @Test
     void aclsApplyWhileAccessControlIsOff() {
         write(
                 "/closed",

@@ -1,0 +1,73 @@
+package dev.store.cli.configuration;
+
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListGraysRequest;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ReviewListRulesRequest;
+import dev.store.api.v1.ReviewRule;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.call.ReviewMethods;
+import dev.store.cli.command.ExportedMessages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the approval rules, canary releases and retention policies that a namespace has lost. A partial restore does not write these. */
+public final class RuleComparison {
+
+    private RuleComparison() {}
+
+    /** Compares the cluster with the files of the server's {@code NamespaceExport}. */
+    public static List<String> missing(BlockingClient client, String namespace, Path exported) throws IOException {
+        List<String> missing = new ArrayList<>();
+        Set<String> groups = new TreeSet<>();
+        ExportedMessages.read(exported.resolve("rules"), ReviewRule.parser())
+                .forEach(rule -> groups.add(rule.getGroup()));
+        if (!groups.isEmpty()) {
+            ReviewListRulesRequest request =
+                    ReviewListRulesRequest.newBuilder().setNamespace(namespace).build();
+            client.unary(ReviewMethods.listRules(), request)
+                    .getRulesList()
+                    .forEach(rule -> groups.remove(rule.getGroup()));
+        }
+        groups.forEach(group ->
+                missing.add("the approval rule of " + (group.isEmpty() ? "the namespace" : group) + ": set it again"));
+
+        List<ConfigKey> canaries = ExportedMessages.read(exported.resolve("canaries"), ConfigKey.parser());
+        if (!canaries.isEmpty()) {
+            ConfigListGraysRequest request =
+                    ConfigListGraysRequest.newBuilder().setNamespace(namespace).build();
+            client.unary(ConfigMethods.listGrays(), request)
+                    .getGraysList()
+                    .forEach(canary -> canaries.remove(canary.getKey()));
+        }
+        canaries.forEach(key -> missing.add("the canary release of " + ConfigText.name(key) + ": it has ended"));
+
+        // No call returns a retention policy, but it is deleted with its namespace or its entry.
+        List<ConfigKey> policies = ExportedMessages.read(exported.resolve("retentions"), ConfigKey.parser());
+        for (ConfigKey key : policies) {
+            if (!hasEntry(client, namespace, key)) {
+                missing.add(
+                        "the retention policy of " + ConfigText.name(key) + ": its entries are gone, so set it again");
+            }
+        }
+        return missing;
+    }
+
+    /** Whether an entry exists or is deleted but not purged. Without a name, any entry of the group counts. */
+    private static boolean hasEntry(BlockingClient client, String namespace, ConfigKey key) {
+        ConfigListRequest request = ConfigListRequest.newBuilder()
+                .setNamespace(namespace)
+                .setGroup(key.getGroup())
+                .setNamePrefix(key.getName())
+                .setDeleted(true)
+                .setLimit(1)
+                .build();
+        return client.unary(ConfigMethods.list(), request).getEntriesList().stream()
+                .anyMatch(entry -> key.getName().isEmpty() || entry.getKey().equals(key));
+    }
+}
