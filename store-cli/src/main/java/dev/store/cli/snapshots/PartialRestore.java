@@ -1,5 +1,6 @@
 package dev.store.cli.snapshots;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
@@ -112,8 +113,8 @@ final class PartialRestore {
                 context.println("left out " + omission);
             }
             context.out().flush();
+            writing.forEach(this::check);
             if (!dryRun && !writing.isEmpty()) {
-                writing.forEach(RestorePlan::check);
                 ProtectionPrompt.confirmPlan(command, yes, target);
                 for (RestorePlan plan : writing) {
                     plan.write(document);
@@ -126,6 +127,17 @@ final class PartialRestore {
                     "LOCAL_FAILURE", "the restore did not finish: " + e.getMessage(), "", ExitCode.FAILED);
         }
         return dryRun && !writing.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
+    }
+
+    private void check(RestorePlan plan) {
+        try {
+            plan.check();
+        } catch (StoreException e) {
+            // A dry run needs only the permission to read.
+            if (!dryRun || e.code() != ErrorCode.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
     }
 
     private List<RestorePlan> plans(CallCommand command, BlockingClient client, SnapshotToolRun tool)

@@ -46,10 +46,8 @@ final class ZnodeRestore implements RestorePlan {
         GetZnodeResponse response = get(client, namespace, root);
         String own = namespace.isEmpty() ? "default" : namespace;
         if (!response.getTreeNamespace().equals(own)) {
-            throw new IllegalArgumentException(
-                    ("namespace: " + own + " (expected: the namespace of the znodes " + response.getTreeNamespace())
-                                    .strip()
-                            + ")");
+            String tree = response.getTreeNamespace().isEmpty() ? "the one" : response.getTreeNamespace() + ", the one";
+            throw new IllegalArgumentException("namespace: " + own + " (expected: " + tree + " that holds the znodes)");
         }
         return response.getHeader().getClusterId();
     }

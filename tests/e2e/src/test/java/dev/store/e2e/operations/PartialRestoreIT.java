@@ -186,6 +186,8 @@ class PartialRestoreIT {
             CompletableFuture<WatchedEvent> watch = new CompletableFuture<>();
             tree.exists("/app/gone", watch::complete);
             String subtree = restore + " --znode /app --prune";
+            assertThat(run(cluster, 2, restore + " --znode /app/gone/n-0000000000 --dry-run"))
+                    .contains("parent /app/gone");
 
             assertThat(run(cluster, 9, subtree + " --yes")).contains("left out znode /app/taken");
 
