@@ -28,22 +28,22 @@ import java.util.Set;
  */
 final class Checkpoint {
     static final String NAMESPACE = "migrations";
-    private static final int FORMAT = 1;
+
     /** The hashes of one group: an old and a new fingerprint for each change. */
     private static final int INHERITED_MAX = 4 * Mirror.GROUP_CHANGES;
 
     private final Transactions store;
     private final ByteString key;
-    private final String source;
+
     private final Set<Long> inherited = new LinkedHashSet<>();
     private long revision;
-    private String storedSource = "";
+
+    private Origin storedOrigin = Origin.NONE;
     private long storedSum;
 
-    Checkpoint(Transactions store, String key, String source) {
+    Checkpoint(Transactions store, String key) {
         this.store = store;
         this.key = Input.bytes(key);
-        this.source = source;
     }
 
     /** Reads the checkpoint. Call this before the target is scanned. */
@@ -55,10 +55,7 @@ final class Checkpoint {
             return;
         }
         try (DataInputStream in = new DataInputStream(entry.getValue().newInput())) {
-            if (in.readInt() != FORMAT) {
-                throw new IOException("unknown format");
-            }
-            storedSource = in.readUTF();
+            storedOrigin = Origin.read(in);
             storedSum = in.readLong();
             while (in.available() > 0) {
                 inherited.add(in.readLong());
@@ -71,12 +68,14 @@ final class Checkpoint {
         }
     }
 
-    /** Fails unless the target is empty or matches the checkpoint. */
-    void verify(Collection<Fingerprint> target, boolean empty) {
-        if (empty || (revision != 0 && storedSource.equals(source) && sum(target) == storedSum)) {
+    /** Fails unless the target is empty or matches the checkpoint, and returns where its data came from. */
+    Origin verify(Collection<Fingerprint> target) {
+        boolean empty = target.stream().allMatch(Fingerprint::isBuiltIn);
+
+        if (empty || (revision != 0 && sum(target) == storedSum)) {
             // Bounds the checkpoint's size if many runs in a row are interrupted.
             inherited.stream().skip(INHERITED_MAX).toList().forEach(inherited::remove);
-            return;
+            return empty ? Origin.NONE : storedOrigin;
         }
         if (store.get(NAMESPACE, key).getEntry().getModRevision() != revision) {
             throw concurrentRun();
@@ -88,16 +87,21 @@ final class Checkpoint {
                     "Nothing was changed. Use an empty cluster, or a --prefix under which Store has no data. --dry-run lists the differences.",
                     ExitCode.CONFLICT);
         }
-        throw storedSource.equals(source)
-                ? Target.changed(" since the migration wrote it")
-                : conflict(
-                        "the target was filled from " + Report.printable(Input.bytes(storedSource)) + ", not from "
-                                + source,
-                        "Nothing was changed. Use that address, or empty the target to start again.");
+        throw Target.changed(" since the migration wrote it");
+    }
+
+    /** Fails if the caller may not write the checkpoint. Store authorizes both branches of a transaction, and this one never runs. */
+    void requireWritable() {
+        store.commit(NAMESPACE, Txn.newBuilder().addOtherwise(Transactions.write(key, ByteString.EMPTY)));
+    }
+
+    boolean hasOrigin(Origin origin) {
+        return storedOrigin.equals(origin);
     }
 
     /** Adds up the hashes that no earlier run has left in doubt. */
     long sum(Collection<Fingerprint> entries) {
+
         return entries.stream()
                 .flatMap(entry -> entry.hashes().stream())
                 .filter(hash -> !inherited.contains(hash))
@@ -112,14 +116,13 @@ final class Checkpoint {
         return any;
     }
 
-    void save(long sum, List<Fingerprint> inDoubt) {
+    void save(Origin origin, long sum, List<Fingerprint> inDoubt) {
         Set<Long> hashes = new LinkedHashSet<>();
         inDoubt.forEach(entry -> hashes.addAll(entry.hashes()));
         hashes.addAll(inherited);
         ByteString.Output value = ByteString.newOutput();
         try (DataOutputStream out = new DataOutputStream(value)) {
-            out.writeInt(FORMAT);
-            out.writeUTF(source);
+            origin.write(out);
             out.writeLong(sum);
             for (long hash : hashes) {
                 out.writeLong(hash);
@@ -135,6 +138,7 @@ final class Checkpoint {
         if (revision == 0) {
             throw concurrentRun();
         }
+        storedOrigin = origin;
     }
 
     private static LocalFailure concurrentRun() {

@@ -67,15 +67,22 @@ final class ConsulSource implements Source {
 
     @Override
     public List<String> notes() {
-        List<String> notes = new ArrayList<>(
-                List.of(
-                        "Not copied: sessions and locks, services, nodes and checks, ACLs, prepared queries and Connect. Keys get new indexes."));
+        List<String> notes = new ArrayList<>(List.of(
+                "Not copied: sessions and locks, services, nodes and checks, ACLs, prepared queries and Connect."));
         String token = get("acl/token/self", server.bulkTimeoutMillis(), ConsulSource::text);
         if (!token.contains("ACL support disabled") && !token.contains(GLOBAL_MANAGEMENT)) {
             notes.add(
                     "Warning: without a management token, Consul may hide keys and not say so. Check the number of keys.");
         }
         return notes;
+    }
+
+    /** The index of a prefix falls when Consul drops a tombstone. That of an unused prefix is the index of all keys, and never falls. */
+    @Override
+    public Source.Position position() {
+        String index =
+                get(keysPath + ".store-migrate-unused/?keys&consistent", server.bulkTimeoutMillis(), this::index);
+        return new Source.Position(server.address().toString(), "", Long.parseLong(index));
     }
 
     @Override
@@ -117,8 +124,20 @@ final class ConsulSource implements Source {
         } else if (value.size() > VALUE_BYTES) {
             sink.omit(key, "a value of " + value.size() + " bytes is larger than 512 KiB");
         } else {
-            sink.put(new Entry(key, value, KeyTarget.flags(Long.parseUnsignedLong(field(entry, "Flags"))), 0, 0));
+            if (!session.isEmpty()) {
+                sink.locked(key);
+            }
+            sink.put(new Entry(
+                    key,
+                    value,
+                    KeyTarget.attributes(number(entry, "Flags"), number(entry, "LockIndex")),
+                    EntryMetadata.ofKey(number(entry, "CreateIndex"), number(entry, "ModifyIndex"), 1),
+                    null));
         }
+    }
+
+    private static long number(JsonObject object, String name) {
+        return Long.parseUnsignedLong(field(object, name));
     }
 
     private static String field(JsonObject object, String name) {
@@ -137,9 +156,10 @@ final class ConsulSource implements Source {
 
     @Override
     public void follow(Source.ChangeSink sink) {
-        String query = keysPath + "?keys&separator=/&wait=30s&index=" + encode(scanIndex);
+        String query = keysPath + "?keys&separator=/&wait=3s&index=" + encode(scanIndex);
         String index;
         do {
+            sink.flush();
             index = get(query, server.bulkTimeoutMillis(), this::index);
         } while (index.equals(scanIndex));
     }
@@ -150,7 +170,7 @@ final class ConsulSource implements Source {
             requireOk(response);
         }
         String index = response.getHeaderField("X-Consul-Index");
-        if (index == null) {
+        if (index == null || !index.matches("[0-9]{1,18}")) {
             throw new IOException("does not respond like Consul");
         }
         return index;
@@ -195,7 +215,7 @@ final class ConsulSource implements Source {
             } finally {
                 connection.disconnect();
             }
-        } catch (IOException | JsonParseException | IllegalStateException e) {
+        } catch (IOException | JsonParseException | IllegalStateException | NumberFormatException e) {
             throw server.unavailable(e);
         }
     }

@@ -7,12 +7,20 @@ import org.jspecify.annotations.Nullable;
  * A key or znode.
  *
  * @param value null only for a znode without data, which clients can tell from empty data
- * @param attributes Consul's flags or the znode's ACL, encoded; empty for no flags and for the open ACL
- * @param sequence the number of the znode's next sequential child
- * @param version in the target, the condition for a compare-and-set
+ * @param attributes Consul's flags and lock index or the znode's ACL, encoded; empty for zeros and for the open ACL
+ * @param expiry null if only a client deletes the entry
  */
-record Entry(ByteString key, @Nullable ByteString value, ByteString attributes, long sequence, long version) {
+record Entry(
+        ByteString key,
+        @Nullable ByteString value,
+        ByteString attributes,
+        EntryMetadata metadata,
+        @Nullable Expiry expiry) {
     int bytes() {
         return key.size() + (value == null ? 0 : value.size()) + attributes.size();
+    }
+
+    Entry with(@Nullable Expiry other) {
+        return new Entry(key, value, attributes, metadata, other);
     }
 }

@@ -12,8 +12,12 @@ import dev.store.server.compat.etcd.v3.AuthenticateRequest;
 import dev.store.server.compat.etcd.v3.Event;
 import dev.store.server.compat.etcd.v3.KVGrpc;
 import dev.store.server.compat.etcd.v3.KeyValue;
+import dev.store.server.compat.etcd.v3.LeaseGrpc;
+import dev.store.server.compat.etcd.v3.LeaseTimeToLiveRequest;
+import dev.store.server.compat.etcd.v3.LeaseTimeToLiveResponse;
 import dev.store.server.compat.etcd.v3.RangeRequest;
 import dev.store.server.compat.etcd.v3.RangeResponse;
+import dev.store.server.compat.etcd.v3.ResponseHeader;
 import dev.store.server.compat.etcd.v3.WatchGrpc;
 import dev.store.server.compat.etcd.v3.WatchRequest;
 import dev.store.server.compat.etcd.v3.WatchResponse;
@@ -29,10 +33,13 @@ import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Reads etcd with ranges and a watch. Each page is read at the newest revision, so a compaction cannot fail a scan. The
@@ -46,12 +53,16 @@ final class EtcdSource implements Source {
 
     private static final int PAGE_BYTES = 8 * 1024 * 1024;
     private static final int RESPONSE_BYTES = 32 * 1024 * 1024;
+    /** The size of an import besides the value, the key and its prefix. */
+    private static final int REQUEST_OVERHEAD_BYTES = 256;
+
     private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Server server;
     private final ByteString start;
     private final ByteString end;
     private final ManagedChannel channel;
+    private final EtcdLeases leases = new EtcdLeases(this::timeToLive);
     private String token = "";
     private long scanRevision;
 
@@ -81,14 +92,24 @@ final class EtcdSource implements Source {
 
     @Override
     public boolean isStore(BlockingClient store) {
+        return header().getClusterId()
+                == store.unary(Methods.members(), MembersRequest.getDefaultInstance())
+                        .getHeader()
+                        .getClusterId();
+    }
+
+    @Override
+    public Source.Position position() {
+        ResponseHeader header = header();
+        return new Source.Position(
+                server.address().toString(), Long.toHexString(header.getClusterId()), header.getRevision());
+    }
+
+    private ResponseHeader header() {
+        channel.resetConnectBackoff();
         try {
-            long id = range(RangeRequest.newBuilder().setKey(start).setCountOnly(true), server.timeoutMillis())
-                    .getHeader()
-                    .getClusterId();
-            return id
-                    == store.unary(Methods.members(), MembersRequest.getDefaultInstance())
-                            .getHeader()
-                            .getClusterId();
+            return range(RangeRequest.newBuilder().setKey(start).setCountOnly(true), server.timeoutMillis())
+                    .getHeader();
         } catch (StatusRuntimeException e) {
             throw failure(e.getStatus());
         }
@@ -96,19 +117,25 @@ final class EtcdSource implements Source {
 
     @Override
     public List<String> notes() {
-        return List.of(
-                "Not copied: leases and their keys, users, roles and the history. Keys get new revisions and versions.");
+        return List.of("Not copied: users, roles, leases without keys, and the history.");
     }
 
     @Override
     public void scan(Source.Sink sink) {
-        channel.resetConnectBackoff();
+        leases.clear();
+        Map<Long, Integer> keysOnLease = new HashMap<>();
         RangeRequest.Builder request =
                 RangeRequest.newBuilder().setKey(start).setRangeEnd(end).setLimit(FIRST_PAGE_KEYS);
         RangeResponse page = page(request);
         scanRevision = page.getHeader().getRevision();
         while (true) {
-            page.getKvsList().forEach(entry -> deliver(entry, sink));
+            for (KeyValue entry : page.getKvsList()) {
+                if (entry.getLease() != 0 && keysOnLease.merge(entry.getLease(), 1, Integer::sum) > Limits.LEASE_KEYS) {
+                    sink.lostLease(entry.getKey(), "its lease has more than " + Limits.LEASE_KEYS + " keys");
+                } else {
+                    deliver(entry, sink);
+                }
+            }
             if (!page.getMore() || page.getKvsCount() == 0) {
                 return;
             }
@@ -134,18 +161,33 @@ final class EtcdSource implements Source {
     }
 
     private RangeResponse range(RangeRequest.Builder request, int timeoutMillis) {
+        return call(to -> KVGrpc.newBlockingStub(to)
+                .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
+                .range(request.build()));
+    }
+
+    private LeaseTimeToLiveResponse timeToLive(long lease) {
+        try {
+            return call(to -> LeaseGrpc.newBlockingStub(to)
+                    .withDeadlineAfter(server.bulkTimeoutMillis(), TimeUnit.MILLISECONDS)
+                    .leaseTimeToLive(
+                            LeaseTimeToLiveRequest.newBuilder().setID(lease).build()));
+        } catch (StatusRuntimeException e) {
+            throw failure(e.getStatus());
+        }
+    }
+
+    private <R> R call(Function<Channel, R> request) {
         boolean hadToken = !token.isEmpty();
         try {
-            return KVGrpc.newBlockingStub(authenticated())
-                    .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-                    .range(request.build());
+            return request.apply(authenticated());
         } catch (StatusRuntimeException e) {
             if (!hadToken || !isDenial(e.getStatus())) {
                 throw e;
             }
             // Tokens expire, and do not survive a restart of etcd.
             token = "";
-            return range(request, timeoutMillis);
+            return call(request);
         }
     }
 
@@ -169,16 +211,25 @@ final class EtcdSource implements Source {
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    private static void deliver(KeyValue entry, Source.Sink sink) {
+    private void deliver(KeyValue entry, Source.Sink sink) {
         ByteString key = entry.getKey();
-        if (entry.getLease() != 0) {
+        Expiry lease = entry.getLease() == 0 ? null : leases.get(entry.getLease());
+        if (entry.getLease() != 0 && lease == null) {
             sink.ephemeral(key);
+        } else if (lease != null && !EtcdLeases.fits(lease)) {
+            sink.lostLease(
+                    key, "its lease has a negative id, or a TTL above " + Limits.LEASE_TTL_MAX.toDays() + " days");
         } else if (key.size() > Limits.KEY_BYTES) {
             sink.omit(key, "the key is longer than " + Limits.KEY_BYTES + " bytes");
-        } else if (!LargePut.fits(key, entry.getValue())) {
+        } else if (2L * key.size() + entry.getValue().size() + REQUEST_OVERHEAD_BYTES > Limits.REQUEST_BYTES) {
             sink.omit(key, "a value of " + entry.getValue().size() + " bytes does not fit a request of 1.5 MiB");
         } else {
-            sink.put(new Entry(key, entry.getValue(), ByteString.EMPTY, 0, 0));
+            sink.put(new Entry(
+                    key,
+                    entry.getValue(),
+                    ByteString.EMPTY,
+                    EntryMetadata.ofKey(entry.getCreateRevision(), entry.getModRevision(), entry.getVersion()),
+                    lease));
         }
     }
 
@@ -197,6 +248,7 @@ final class EtcdSource implements Source {
             while (open) {
                 open = collect(watch, sink);
                 sink.flush();
+                sink.renewed(leases.renewed());
             }
         } catch (StatusException e) {
             // After a denial, the next scan logs in again or fails.
@@ -212,7 +264,7 @@ final class EtcdSource implements Source {
     }
 
     /** Delivers the events of one interval. Returns false if etcd has closed the watch, as it does after a compaction. */
-    private static boolean collect(BlockingClientCall<WatchRequest, WatchResponse> watch, Source.ChangeSink sink)
+    private boolean collect(BlockingClientCall<WatchRequest, WatchResponse> watch, Source.ChangeSink sink)
             throws InterruptedException, StatusException {
         long endNanos = System.nanoTime() + FLUSH_NANOS;
         try {

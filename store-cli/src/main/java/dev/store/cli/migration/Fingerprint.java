@@ -5,14 +5,18 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an {@link Entry} that is kept in memory. Both hashes include the key. They are separate because ZooKeeper's
- * protocol cannot change data and ACL in one write.
+ * The part of an {@link Entry} that is kept in memory. Both hashes include the key.
  *
  * @param attributesHash 0 for empty attributes
  */
-record Fingerprint(long valueHash, long attributesHash, long sequence, long version) {
+record Fingerprint(
+        long valueHash,
+        long attributesHash,
+        EntryMetadata metadata,
+        @Nullable Expiry expiry) {
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(() -> {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -42,7 +46,25 @@ record Fingerprint(long valueHash, long attributesHash, long sequence, long vers
         return valueHash == other.valueHash && attributesHash == other.attributesHash;
     }
 
+    boolean isSameAs(Fingerprint other) {
+        return hasContentOf(other) && metadata.equals(other.metadata) && Expiry.same(expiry, other.expiry);
+    }
+
+    /** Whether an empty target has this entry too. */
+    boolean isBuiltIn() {
+        return valueHash == 0 && attributesHash == 0;
+    }
+
+    /** Whether this is data that only a client deletes. */
+    boolean isDurable() {
+        return expiry == null && !isBuiltIn();
+    }
+
+    /** The hashes for a checkpoint. An expiring entry has none, because Store deletes it by itself. */
     List<Long> hashes() {
+        if (expiry != null) {
+            return List.of();
+        }
         return attributesHash == 0 ? List.of(valueHash) : List.of(valueHash, attributesHash);
     }
 }

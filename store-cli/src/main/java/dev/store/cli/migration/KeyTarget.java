@@ -2,18 +2,18 @@ package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.v1.ImportBatch;
+import dev.store.api.v1.ImportScope;
+import dev.store.api.v1.ImportedKey;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
-import dev.store.api.v1.Put;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
-import dev.store.api.v1.Txn;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
-import java.util.Collections;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,26 +23,33 @@ final class KeyTarget implements Target {
     private static final ByteString META = Input.bytes("\0consul/meta");
 
     private final BlockingClient client;
-    private final Transactions transactions;
+
     private final String namespace;
     private final ByteString prefix;
     private final boolean consul;
 
-    KeyTarget(BlockingClient client, Transactions transactions, String namespace, ByteString prefix, boolean consul) {
+    KeyTarget(BlockingClient client, String namespace, ByteString prefix, boolean consul) {
         this.client = client;
-        this.transactions = transactions;
+
         this.namespace = namespace;
         this.prefix = prefix;
         this.consul = consul;
     }
 
-    /** Encodes Consul's flags as the attributes of an entry. */
-    static ByteString flags(long flags) {
-        return flags == 0 ? ByteString.EMPTY : Input.bytes(Long.toUnsignedString(flags) + " 0");
+    /** Encodes Consul's fields as the attributes of an entry. */
+    static ByteString attributes(long flags, long lockIndex) {
+        return flags == 0 && lockIndex == 0
+                ? ByteString.EMPTY
+                : Input.bytes(Long.toUnsignedString(flags) + " " + lockIndex);
     }
 
     @Override
-    public void scan(Consumer<Entry> entries) {
+    public ImportScope scope() {
+        return ImportScope.newBuilder().setPrefix(prefix).build();
+    }
+
+    @Override
+    public long scan(Consumer<Entry> entries) {
         Range.Builder range = Range.newBuilder()
                 .setKeys(KeySelector.newBuilder().setPrefix(prefix))
                 .setLimit(Limits.PAGE_ENTRIES);
@@ -59,46 +66,50 @@ final class KeyTarget implements Target {
                     .getResult();
             for (KeyValue stored : page.getEntriesList()) {
                 if (consul && held != null && stored.getKey().equals(held.key().concat(META))) {
-                    held = new Entry(held.key(), held.value(), stored.getValue(), 0, held.version());
-                } else if (stored.getLeaseId() == 0) {
+                    held = new Entry(held.key(), held.value(), stored.getValue(), held.metadata(), held.expiry());
+                } else if (stored.getLeaseId() == 0 || stored.hasImportRevision()) {
                     Optional.ofNullable(held).ifPresent(entries);
-                    held = new Entry(stored.getKey(), stored.getValue(), ByteString.EMPTY, 0, stored.getModRevision());
+                    held = entry(stored);
                 }
             }
             range.setContinuation(page.getContinuation());
         } while (page.getMore());
         Optional.ofNullable(held).ifPresent(entries);
+        return page.getRevision();
+    }
+
+    private static Entry entry(KeyValue stored) {
+        return new Entry(
+                stored.getKey(),
+                stored.getValue(),
+                ByteString.EMPTY,
+                EntryMetadata.ofKey(stored.getCreateRevision(), stored.getModRevision(), stored.getVersion()),
+                stored.getLeaseId() == 0 ? null : new Expiry(stored.getLeaseId(), 0, 0));
     }
 
     @Override
-    public int batchSize() {
-        return consul ? Limits.TXN_OPERATIONS / 2 : Limits.TXN_OPERATIONS;
-    }
-
-    @Override
-    public List<Long> write(List<Target.Change> changes) {
-        Txn.Builder txn = Txn.newBuilder();
-        for (Target.Change change : changes) {
-            Fingerprint before = change.before();
-            Entry after = change.after();
-            txn.addCompares(Transactions.unchanged(change.key(), before == null ? 0 : before.version()));
-            txn.addThen(Transactions.write(change.key(), after == null ? null : after.value()));
-            ByteString flags = after == null || after.attributes().isEmpty() ? null : after.attributes();
-            if (flags != null || (before != null && before.attributesHash() != 0)) {
-                txn.addThen(Transactions.write(change.key().concat(META), flags));
-            }
+    public void encode(Target.Change change, ImportBatch.Builder batch) {
+        Fingerprint before = change.before();
+        Entry after = change.after();
+        ImportedKey.Builder key = ImportedKey.newBuilder()
+                .setKey(change.key())
+                .setIfModRevision(before == null ? 0 : before.metadata().modified())
+                .setMayHaveExpired(change.mayHaveExpired())
+                .setDelete(after == null);
+        if (after != null) {
+            key.setValue(Objects.requireNonNull(after.value()))
+                    .setCreateRevision(after.metadata().created())
+                    .setModRevision(after.metadata().modified())
+                    .setVersion(after.metadata().version())
+                    .setLeaseId(Expiry.leaseOf(after.expiry()));
         }
-        Put first = txn.getThen(0).getPut();
-        long revision = changes.size() == 1 && first.getValue().size() > Limits.VALUE_BYTES
-                ? LargePut.commit(
-                        client,
-                        first.getKey(),
-                        first.getValue(),
-                        txn.getCompares(0).getModRevision())
-                : transactions.commit(namespace, txn);
-        if (revision == 0) {
-            throw Target.changed(" during the migration");
+        batch.addKeys(key);
+        ByteString attributes = after == null ? ByteString.EMPTY : after.attributes();
+        if (!attributes.isEmpty() || (before != null && before.attributesHash() != 0)) {
+            batch.addKeys(key.setKey(change.key().concat(META))
+                    .clearIfModRevision()
+                    .setValue(attributes)
+                    .setDelete(attributes.isEmpty()));
         }
-        return Collections.nCopies(changes.size(), revision);
     }
 }

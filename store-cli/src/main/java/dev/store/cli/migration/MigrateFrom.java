@@ -7,6 +7,8 @@ import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +63,12 @@ final class MigrateFrom extends CallCommand {
     boolean follow;
 
     @Option(
-            names = "--allow-incomplete",
-            description = "Continue without the persistent data that cannot be copied, such as oversized values.")
-    boolean allowIncomplete;
+            names = "--content-only",
+            description = "With --dry-run: do not compare revisions, versions, times and leases.")
+    boolean contentOnly;
+
+    @Mixin
+    final Consents consents = new Consents();
 
     @Option(
             names = "--target",
@@ -75,8 +80,20 @@ final class MigrateFrom extends CallCommand {
     @Option(
             names = "--max-sequence",
             paramLabel = "N",
-            description = "For ZooKeeper: the highest sequence counter to copy. Default: 1000000.")
+            description = "Deprecated and ignored: sequence counters of any size are copied.")
     int maxSequence = 1_000_000;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "PATH=DURATION",
+            description = "For ZooKeeper: these znodes have a TTL, as in '/tokens/*=60s'. Repeatable.")
+    List<String> ttls = new ArrayList<>();
+
+    @Option(
+            names = "--container",
+            paramLabel = "PATH",
+            description = "For ZooKeeper: these znodes are containers, as in '/locks/*'. Repeatable.")
+    List<String> containers = new ArrayList<>();
 
     @Mixin
     final SourceOptions sourceOptions = new SourceOptions();
@@ -92,21 +109,23 @@ final class MigrateFrom extends CallCommand {
         Server server = sourceOptions.server(context, kind, address, cluster.timeoutMillis());
         String scope = kind == Kind.zookeeper ? ZnodeScan.rootPath(prefix) : prefix;
         Transactions transactions = new Transactions(client);
-        Checkpoint checkpoint = new Checkpoint(
-                transactions,
-                kind + "/" + namespace + "/" + scope,
-                server.address().toString());
-        try (Target target = kind == Kind.zookeeper
-                        ? new ZnodeTarget(zookeeperPort(), scope)
-                        : new KeyTarget(client, transactions, namespace, Input.bytes(scope), kind == Kind.consul);
-                Source source = source(server, scope)) {
+        Checkpoint checkpoint = new Checkpoint(transactions, kind + "/" + namespace + "/" + scope);
+        Target target = kind == Kind.zookeeper
+                ? new ZnodeTarget(client, scope)
+                : new KeyTarget(client, namespace, Input.bytes(scope), kind == Kind.consul);
+        Importer importer = new Importer(client, transactions, namespace, target, follow);
+        try (Source source = source(server, scope)) {
+            if (kind == Kind.zookeeper) {
+                ZnodeTarget.requirePortOf(client, zookeeperPort());
+            }
             if (source.isStore(client)) {
                 throw new IllegalArgumentException(
                         server.address() + " is a member of Store (expected: the " + kind + " server to copy from)");
             }
             Report report = new Report(context, json(), kind == Kind.zookeeper ? "znode" : "key");
-            Migration migration = new Migration(source, new Mirror(target, checkpoint), report, allowIncomplete);
-            return dryRun ? migration.dryRun() : migration.run(follow);
+            Migration migration =
+                    new Migration(source, new Mirror(target, checkpoint, importer), importer, report, consents);
+            return dryRun ? migration.dryRun(contentOnly) : migration.run(follow);
         }
     }
 
@@ -115,6 +134,10 @@ final class MigrateFrom extends CallCommand {
         require(
                 Input.bytes(prefix).size() <= PREFIX_BYTES,
                 "--prefix: too long (expected: at most " + PREFIX_BYTES + " bytes)");
+        require(dryRun || !contentOnly, "--content-only needs --dry-run");
+        require(
+                kind == Kind.zookeeper || (ttls.isEmpty() && containers.isEmpty()),
+                "--ttl and --container are only for zookeeper");
         require(maxSequence >= 0, "--max-sequence: " + maxSequence + " (expected: 0 or more)");
         require(
                 kind == Kind.consul || namespace.equals("default"),
@@ -138,7 +161,7 @@ final class MigrateFrom extends CallCommand {
         return switch (kind) {
             case etcd -> new EtcdSource(server, Input.bytes(scope));
             case consul -> new ConsulSource(server, scope);
-            case zookeeper -> new ZooKeeperSource(server, scope, maxSequence);
+            case zookeeper -> new ZooKeeperSource(server, scope, new ZnodeTypes(ttls, containers));
         };
     }
 

@@ -6,11 +6,11 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.migration.Tally.Finding;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 
 /**
  * The steps of a migration. The plan, the copy and the verification are each one {@link Pass}. So is the recovery from an
@@ -22,37 +22,39 @@ final class Migration {
     private final Source source;
     private final Mirror mirror;
     private final Report report;
-    private final boolean allowIncomplete;
+    private final Importer importer;
+    private final Consents consents;
+    private final SourceGuard guard;
 
-    Migration(Source source, Mirror mirror, Report report, boolean allowIncomplete) {
+    Migration(Source source, Mirror mirror, Importer importer, Report report, Consents consents) {
         this.source = source;
         this.mirror = mirror;
+        this.importer = importer;
         this.report = report;
-        this.allowIncomplete = allowIncomplete;
+        this.consents = consents;
+        this.guard = new SourceGuard(mirror, importer, consents);
     }
 
-    int dryRun() throws IOException {
+    int dryRun(boolean contentOnly) throws IOException {
         mirror.load(report.progress("reading Store", 0));
-        Tally plan = plan();
-        boolean complete = allowIncomplete || plan.count(Finding.OMITTED) == 0;
-        return plan.differences() == 0 && complete ? ExitCode.OK : ExitCode.DIFFERENT;
+        Plan plan = new Plan(source, mirror, new Pass(mirror, contentOnly, report.progress("reading the source", 0)));
+        print(plan);
+        return plan.pass.tally.differences() == 0 && consents.cover(plan.pass.tally) ? ExitCode.OK : ExitCode.DIFFERENT;
     }
 
     int run(boolean follow) throws IOException {
-        load();
-        Tally result = plan();
-        requireComplete(result);
+        Plan plan = plan("reading the source", 0);
+        print(plan);
+        approve(plan);
         if (follow) {
-            follow(result.entries);
-        } else if (result.differences() > 0) {
-            report.copied(copy(result.entries));
-            load();
-            result = new Pass(mirror, false, report.progress("verifying", result.entries))
-                    .run(source, this::requireComplete);
-        } else {
-            mirror.settle();
+            follow(plan);
+        } else if (plan.pass.tally.differences() > 0) {
+            report.copied(copy(plan, true));
+            plan = plan("verifying", plan.pass.tally.entries);
+            approve(plan);
         }
-        if (result.differences() > 0) {
+        Tally result = plan.pass.tally;
+        if (plan.pass.differsWithoutLeases) {
             report.comparison("differences", result, List.of());
             throw new LocalFailure(
                     "SOURCE_CHANGED",
@@ -60,6 +62,8 @@ final class Migration {
                     "Stop its writers and run the command again, or use --follow.",
                     ExitCode.DIFFERENT);
         }
+        // The leases get their last deadlines, and the keys that have expired only in Store are written again.
+        copy(plan, true);
         if (result.entries == 0) {
             throw new LocalFailure(
                     "KEY_NOT_FOUND",
@@ -67,48 +71,101 @@ final class Migration {
                     "Check --prefix and --source-credential.",
                     ExitCode.NO);
         }
+        importer.continueAbove(source.position().revision());
         report.verified(result);
         return ExitCode.OK;
     }
 
-    private void load() {
+    private Plan plan(String step, long expected) {
         mirror.loadOwned(report.progress("reading Store", 0));
+        importer.requireOnlyWriter();
+        return new Plan(source, mirror, new Pass(mirror, false, report.progress(step, expected)));
     }
 
-    private Tally plan() throws IOException {
-        Tally plan = new Pass(mirror, false, report.progress("reading the source", 0)).run(source, tally -> {});
-        report.comparison("plan", plan, source.notes());
-        return plan;
-    }
-
-    private Tally copy(long expected) {
-        Pass pass = new Pass(mirror, true, report.progress("copying", expected));
-        Tally tally = pass.run(source, this::requireComplete);
-        LongConsumer progress =
-                report.progress("raising sequence counters", pass.sequences().size());
-        long done = 0;
-        for (Map.Entry<ByteString, Long> counter : pass.sequences().entrySet()) {
-            do {
-                progress.accept(done);
-            } while (!mirror.advanceSequence(counter.getKey(), counter.getValue()));
-            done++;
+    private void print(Plan plan) throws IOException {
+        if (plan.refusal == null) {
+            report.comparison("plan", plan.pass.tally, source.notes());
+        } else {
+            report.refusedPlan(plan.pass.tally, source.notes(), plan.refusal);
         }
-        return tally;
+    }
+
+    /** Fails unless a plan may be carried out. */
+    private void approve(Plan plan) {
+        guard.requireSameHistory(plan.position, plan.pass);
+        requireNoLoss(plan.pass);
+        if (plan.refusal != null) {
+            throw plan.refusal;
+        }
+    }
+
+    private void requireNoLoss(Pass pass) {
+        consents.require(pass.tally);
+        guard.requireMostKept(pass.extra, pass.durable, pass.data == 0);
+    }
+
+    /** Carries out an approved plan. The deletions come first, because the plan counts on the room that they free. */
+    private Tally copy(Plan plan, boolean deletes) {
+        List<ByteString> deleted = deletes ? plan.pass.extra : List.of();
+        delete(deleted);
+        List<Entry> parents = new ArrayList<>();
+        List<Target.Change> puts = plan.puts();
+        Pass pass =
+                puts != null ? plan.pass : new Pass(mirror, false, report.progress("copying", plan.pass.tally.entries));
+        if (puts != null) {
+            puts.forEach(change -> put(change, parents));
+        } else {
+            pass.run(source, change -> {
+                guard.requireNotDiverged(pass);
+                put(change, parents);
+            });
+            requireNoLoss(pass);
+            delete(deletes ? pass.extra : List.of());
+            pass.tally.addDeleted(deleted);
+        }
+        mirror.flush();
+        parents.forEach(parent -> mirror.write(parent.key(), parent));
+        mirror.settle();
+        importer.extend(List.copyOf(pass.leases.values()));
+        guard.copied();
+        return pass.tally;
+    }
+
+    private void delete(List<ByteString> keys) {
+        keys.forEach(key -> mirror.write(key, null));
+        mirror.flush();
+    }
+
+    /** A container or TTL znode could expire before its children arrive, so a new parent gets its type at the end. */
+    private void put(Target.Change change, List<Entry> parents) {
+        Entry entry = Objects.requireNonNull(change.after());
+        boolean waits = change.before() == null
+                && entry.expiry() != null
+                && entry.metadata().znode().sequence() != 0;
+        if (waits) {
+            parents.add(entry);
+        }
+        mirror.write(entry.key(), waits ? entry.with(null) : entry);
     }
 
     /** Runs until the process is stopped, or until a failure that a retry cannot fix. */
-    private void follow(long expected) throws IOException {
+    private void follow(Plan approved) throws IOException {
         for (boolean first = true; ; first = false) {
             long pauseMillis = PAUSE_MILLIS;
             try {
                 long startNanos = System.nanoTime();
+                Plan plan = first ? approved : plan("reading the source", 0);
                 if (!first) {
-                    load();
+                    approve(plan);
                 }
-                Tally copied = copy(first ? expected : 0);
+                boolean holds =
+                        !first && guard.holdsBack(plan.pass.extra.size(), plan.pass.tally.count(Finding.MISSING));
+                Tally copied = copy(plan, !holds);
                 long copiedNanos = System.nanoTime();
-                report.following(copied);
-                source.follow(new ChangeCopier());
+                if (!holds) {
+                    report.following(copied);
+                    source.follow(new ChangeCopier(mirror, importer, guard, consents, report));
+                }
                 // A source that changes all the time is scanned for at most half of the time.
                 long passMillis = first ? 0 : (copiedNanos - startNanos) / 1_000_000;
                 pauseMillis = Math.max(PAUSE_MILLIS, passMillis) - (System.nanoTime() - copiedNanos) / 1_000_000;
@@ -130,57 +187,5 @@ final class Migration {
 
     static void pause(long millis) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
-    }
-
-    private void requireComplete(Tally tally) {
-        if (!allowIncomplete && tally.count(Finding.OMITTED) > 0) {
-            throw incomplete(tally.examples(Finding.OMITTED).get(0));
-        }
-    }
-
-    private static LocalFailure incomplete(String example) {
-        return new LocalFailure(
-                "MIGRATION_INCOMPLETE",
-                "cannot copy " + example,
-                "Remove the cause, or pass --allow-incomplete to continue without such data.",
-                ExitCode.CONFLICT);
-    }
-
-    /** Writes the changes of a watch. A key that can no longer be copied is deleted, because its old value is stale. */
-    private final class ChangeCopier implements Source.ChangeSink {
-        private final LongConsumer progress = report.progress("changes received", 0);
-        private long changes;
-
-        @Override
-        public void put(Entry entry) {
-            mirror.write(entry.key(), entry);
-            progress.accept(++changes);
-        }
-
-        @Override
-        public void delete(ByteString key) {
-            mirror.write(key, null);
-            progress.accept(++changes);
-        }
-
-        @Override
-        public void ephemeral(ByteString key) {
-            delete(key);
-        }
-
-        @Override
-        public void omit(ByteString key, String reason) {
-            String example = Report.printable(key) + ": " + reason;
-            if (!allowIncomplete) {
-                throw incomplete(example);
-            }
-            report.warn("cannot copy " + example);
-            delete(key);
-        }
-
-        @Override
-        public void flush() {
-            mirror.flush();
-        }
     }
 }

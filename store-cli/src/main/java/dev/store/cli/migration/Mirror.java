@@ -24,21 +24,26 @@ final class Mirror {
     static final int GROUP_CHANGES = 4_096;
 
     private static final int GROUP_BYTES = 16 * 1024 * 1024;
-    /** A larger entry is written alone. */
-    private static final int BATCH_BYTES = 256 * 1024;
+
     /** The heap that an entry takes here and in a {@link Pass}, without its key. */
-    private static final int ENTRY_HEAP_BYTES = 200;
+    private static final int ENTRY_HEAP_BYTES = 240;
 
     private final Target target;
     private final Checkpoint checkpoint;
+    private final Importer importer;
     private final Map<ByteString, Fingerprint> entries = new HashMap<>();
     private final Map<ByteString, Target.Change> pending = new LinkedHashMap<>();
     private long pendingBytes;
     private long loadedKeyBytes;
+    private Origin origin = Origin.NONE;
+
+    /** The number of durable entries. */
+    private long durable;
     /** Equals {@code checkpoint.sum(entries.values())} after {@link #loadOwned}. */
     private long sum;
 
-    Mirror(Target target, Checkpoint checkpoint) {
+    Mirror(Target target, Checkpoint checkpoint, Importer importer) {
+        this.importer = importer;
         this.target = target;
         this.checkpoint = checkpoint;
     }
@@ -49,21 +54,21 @@ final class Mirror {
         pending.clear();
         pendingBytes = 0;
         loadedKeyBytes = 0;
-        target.scan(entry -> {
-            entries.put(entry.key(), fingerprint(entry));
+        durable = 0;
+        long revision = target.scan(entry -> {
+            set(entry.key(), fingerprint(entry));
             loadedKeyBytes += entry.key().size();
             requireHeap(entries.size(), loadedKeyBytes);
             progress.accept(entries.size());
         });
+        importer.loaded(revision);
     }
 
     /** Reads the target, and fails unless this migration has written all of it. */
     void loadOwned(LongConsumer progress) {
         checkpoint.load();
         load(progress);
-        checkpoint.verify(
-                entries.values(),
-                entries.values().stream().allMatch(entry -> entry.valueHash() == 0 && entry.attributesHash() == 0));
+        origin = checkpoint.verify(entries.values());
         sum = checkpoint.sum(entries.values());
     }
 
@@ -83,8 +88,29 @@ final class Mirror {
         return new Fingerprint(
                 target.isBuiltIn(entry) ? 0 : Fingerprint.hashValue(entry),
                 Fingerprint.hashAttributes(entry),
-                entry.sequence(),
-                entry.version());
+                entry.metadata(),
+                entry.expiry());
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    /** Sets the origin for the next checkpoint. */
+    void setOrigin(Origin other) {
+        origin = other;
+    }
+
+    long durableCount() {
+        return durable;
+    }
+
+    Preflight preflight(long sourceRevision) {
+        return new Preflight(importer, target, sourceRevision);
+    }
+
+    void requireWritable() {
+        checkpoint.requireWritable();
     }
 
     Set<ByteString> keys() {
@@ -104,7 +130,10 @@ final class Mirror {
             return;
         }
         pending.put(key, change);
-        pendingBytes += bytes(change);
+        pendingBytes += change.bytes();
+        if (entry != null) {
+            origin = origin.reached(entry.metadata().newestRevision());
+        }
         if (pending.size() >= GROUP_CHANGES || pendingBytes >= GROUP_BYTES) {
             flush();
         }
@@ -115,6 +144,7 @@ final class Mirror {
         if (pending.isEmpty()) {
             return;
         }
+        importer.requireOnlyWriter();
         List<Fingerprint> inDoubt = new ArrayList<>();
         Map<ByteString, Fingerprint> added = new HashMap<>();
         for (Target.Change change : pending.values()) {
@@ -123,55 +153,31 @@ final class Mirror {
         }
         sum -= checkpoint.sum(inDoubt);
         inDoubt.addAll(added.values());
-        checkpoint.save(sum, inDoubt);
+        checkpoint.save(origin, sum, inDoubt);
 
-        List<Target.Change> batch = new ArrayList<>();
-        int batchBytes = 0;
-        for (Target.Change change : pending.values()) {
-            if (batch.size() == target.batchSize() || (!batch.isEmpty() && batchBytes + bytes(change) > BATCH_BYTES)) {
-                commit(batch, added);
-                batch.clear();
-                batchBytes = 0;
-            }
-            batch.add(change);
-            batchBytes += bytes(change);
-        }
-        commit(batch, added);
+        Batches batches = new Batches(batch -> importer.write(batch, origin.revision()));
+        pending.values().forEach(batches::add);
+        batches.flush();
+        pending.keySet().forEach(key -> set(key, added.get(key)));
 
         sum += checkpoint.sum(added.values());
-        checkpoint.save(sum, List.of());
+        checkpoint.save(origin, sum, List.of());
         pending.clear();
         pendingBytes = 0;
     }
 
-    private void commit(List<Target.Change> batch, Map<ByteString, Fingerprint> added) {
-        List<Long> versions = target.write(batch);
-        for (int i = 0; i < batch.size(); i++) {
-            ByteString key = batch.get(i).key();
-            Fingerprint written = added.get(key);
-            if (written == null) {
-                entries.remove(key);
-            } else {
-                entries.put(key, new Fingerprint(written.valueHash(), written.attributesHash(), 0, versions.get(i)));
-            }
-        }
+    private void set(ByteString key, @Nullable Fingerprint entry) {
+        Fingerprint before = entry == null ? entries.remove(key) : entries.put(key, entry);
+        durable += (entry != null && entry.isDurable() ? 1 : 0) - (before != null && before.isDurable() ? 1 : 0);
     }
 
     /** Writes the queued changes at the end of a pass, and leaves nothing in doubt. */
     void settle() {
         flush();
-        if (checkpoint.dropInherited()) {
+        origin = origin.asExact();
+        if (checkpoint.dropInherited() || (!entries.isEmpty() && !checkpoint.hasOrigin(origin))) {
             sum = checkpoint.sum(entries.values());
-            checkpoint.save(sum, List.of());
+            checkpoint.save(origin, sum, List.of());
         }
-    }
-
-    boolean advanceSequence(ByteString key, long minimum) {
-        return target.advanceSequence(key, minimum);
-    }
-
-    private static int bytes(Target.Change change) {
-        Entry after = change.after();
-        return after == null ? change.key().size() : after.bytes();
     }
 }

@@ -6,82 +6,141 @@ import dev.store.cli.error.LocalFailure;
 import dev.store.cli.migration.Tally.Finding;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One comparison of the whole source with a loaded {@link Mirror}. It can also remove the differences that it finds. */
+/** One comparison of the whole source with a loaded {@link Mirror}. It writes nothing itself. */
 final class Pass implements Source.Sink {
-    private final Mirror mirror;
-    private final boolean writes;
-    private final LongConsumer progress;
-    private final Tally tally = new Tally();
-    private final Set<ByteString> unseen;
-    private final Map<ByteString, Long> sequences = new HashMap<>();
-    private long keyBytes;
-    private boolean sawData;
+    final Tally tally = new Tally();
 
-    Pass(Mirror mirror, boolean writes, LongConsumer progress) {
+    /** The leases of the source's keys, by id. */
+    final Map<Long, Expiry> leases = new HashMap<>();
+
+    /** The keys that only the copy has. A znode's children precede it. */
+    List<ByteString> extra = List.of();
+
+    /** The source's entries that an empty source lacks, and the durable ones among them. */
+    long data;
+
+    long durable;
+
+    /** The copies whose entry still exists, and the durable ones whose entry was deleted and created again. */
+    long surviving;
+
+    long recreated;
+
+    /** Whether anything differs besides keys on leases, which come and go by themselves. */
+    boolean differsWithoutLeases;
+
+    /** The first entry that cannot have developed from its copy. */
+    @Nullable
+    ByteString diverged;
+
+    private final Mirror mirror;
+    private final boolean contentOnly;
+    private final LongConsumer progress;
+    private Set<ByteString> unseen;
+    private Consumer<Target.Change> puts = change -> {};
+    private long keyBytes;
+
+    Pass(Mirror mirror, boolean contentOnly, LongConsumer progress) {
         this.mirror = mirror;
-        this.writes = writes;
+        this.contentOnly = contentOnly;
         this.progress = progress;
         this.unseen = new HashSet<>(mirror.keys());
     }
 
-    /** Scans the source. The check can fail the pass before it deletes anything. */
-    Tally run(Source source, Consumer<Tally> check) {
+    /** Scans the source, and passes on each entry that is missing or different in the copy. */
+    void run(Source source, Consumer<Target.Change> receiver) {
+        puts = receiver;
         source.scan(this);
-        check.accept(tally);
-        if (writes && !sawData && !unseen.isEmpty()) {
-            throw new LocalFailure(
-                    "MIGRATION_CONFLICT",
-                    "the source has no data any more, or hides it from this credential",
-                    "The copy in Store was kept. Delete it yourself if it is no longer needed.",
-                    ExitCode.CONFLICT);
-        }
-        // In descending order, a znode's children precede it.
-        unseen.stream()
+        extra = unseen.stream()
                 .sorted(ByteString.unsignedLexicographicalComparator().reversed())
-                .forEachOrdered(key -> differs(Finding.EXTRA, key, null));
-        if (writes) {
-            mirror.settle();
-        }
-        return tally;
-    }
-
-    /** The sequence counters that are higher in the source. */
-    Map<ByteString, Long> sequences() {
-        return sequences;
+                .toList();
+        unseen = Set.of();
+        tally.addDeleted(extra);
+        differsWithoutLeases |= !extra.stream().allMatch(key -> isLeasedOrMissing(mirror.get(key)));
     }
 
     @Override
-    public void put(Entry entry) {
-        unseen.remove(entry.key());
-        tally.entries++;
-        tally.bytes += entry.bytes();
-        keyBytes += entry.key().size();
-        Mirror.requireHeap(tally.entries, keyBytes);
-        sawData = sawData || mirror.fingerprint(entry).valueHash() != 0;
-        Fingerprint stored = mirror.get(entry.key());
-        if (stored == null) {
-            differs(Finding.MISSING, entry.key(), entry);
-        } else if (!stored.hasContentOf(mirror.fingerprint(entry))) {
-            differs(Finding.DIFFERENT, entry.key(), entry);
+    public void put(Entry read) {
+        Fingerprint stored = mirror.get(read.key());
+        Entry entry = withKnownType(read, stored);
+        Fingerprint wanted = mirror.fingerprint(entry);
+        count(entry, wanted);
+        if (stored != null && (!stored.isBuiltIn() || mirror.keys().size() > 1)) {
+            compareHistory(entry.key(), stored, wanted);
         }
-        if (entry.sequence() > (stored == null ? 0 : stored.sequence())) {
+        if (stored == null || !(contentOnly ? stored.hasContentOf(wanted) : stored.isSameAs(wanted))) {
+            tally.add(stored == null ? Finding.MISSING : Finding.DIFFERENT, entry.key(), "");
+            differsWithoutLeases |= !isLeasedOrMissing(stored) || !isLeasedOrMissing(wanted);
+            puts.accept(new Target.Change(entry.key(), stored, entry));
+        }
+        if (!contentOnly
+                && entry.metadata().znode().sequence()
+                        > (stored == null ? 0 : stored.metadata().znode().sequence())) {
             tally.add(Finding.SEQUENCE, entry.key(), "");
-            sequences.put(entry.key(), entry.sequence());
         }
         progress.accept(tally.entries);
     }
 
-    private void differs(Finding finding, ByteString key, @Nullable Entry entry) {
-        tally.add(finding, key, "");
-        if (writes) {
-            mirror.write(key, entry);
+    /** A znode keeps the type that an earlier run was told. */
+    private static Entry withKnownType(Entry entry, @Nullable Fingerprint stored) {
+        return stored != null
+                        && entry.expiry() == null
+                        && Expiry.leaseOf(stored.expiry()) == 0
+                        && stored.metadata().created() == entry.metadata().created()
+                ? entry.with(stored.expiry())
+                : entry;
+    }
+
+    private void count(Entry entry, Fingerprint wanted) {
+        unseen.remove(entry.key());
+        tally.entries++;
+        tally.bytes += entry.bytes();
+        keyBytes += entry.key().size();
+        Mirror.requireHeap(tally.entries + leases.size(), keyBytes);
+        data += wanted.isBuiltIn() ? 0 : 1;
+        durable += wanted.isDurable() ? 1 : 0;
+        Expiry expiry = entry.expiry();
+        if (expiry != null && expiry.leaseId() != 0) {
+            leases.put(expiry.leaseId(), expiry);
         }
+    }
+
+    private void compareHistory(ByteString key, Fingerprint stored, Fingerprint wanted) {
+        EntryMetadata before = stored.metadata();
+        EntryMetadata now = wanted.metadata();
+        // Of a copy without the source's revisions, only the counter says something.
+        boolean follows = now.znode().sequence() >= before.znode().sequence();
+        if (mirror.origin().exact()) {
+            follows = now.canFollow(before)
+                    && (now.modified() != before.modified() || stored.valueHash() == wanted.valueHash());
+            // Every ZooKeeper has a root with the zxid 0.
+            surviving += now.created() == before.created() && now.created() != 0 ? 1 : 0;
+            recreated += now.created() != before.created() && stored.isDurable() ? 1 : 0;
+        }
+        if (!follows && diverged == null) {
+            diverged = key;
+        }
+    }
+
+    private static boolean isLeasedOrMissing(@Nullable Fingerprint entry) {
+        return entry == null || Expiry.leaseOf(entry.expiry()) != 0;
+    }
+
+    @Override
+    public void locked(ByteString key) {
+        tally.add(Finding.LOCKED, key, "");
+    }
+
+    @Override
+    public void lostLease(ByteString key, String reason) {
+        tally.add(Finding.LOST_LEASE, key, reason);
     }
 
     @Override

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints the results of a migration to standard output, as text or JSON lines, and its progress to standard error. */
 final class Report {
@@ -58,7 +60,21 @@ final class Report {
     }
 
     void comparison(String type, Tally tally, List<String> notes) throws IOException {
-        StringBuilder text = new StringBuilder("the source has " + size(tally) + " that can be copied");
+        comparison(type, tally, notes, " that can be copied");
+    }
+
+    /** Prints a plan that Store would refuse. */
+    void refusedPlan(Tally tally, List<String> notes, RuntimeException refusal) throws IOException {
+        comparison(
+                "plan",
+                tally,
+                Stream.concat(notes.stream(), Stream.of("Refused: " + refusal.getMessage()))
+                        .toList(),
+                ", which Store would refuse");
+    }
+
+    private void comparison(String type, Tally tally, List<String> notes, String verdict) throws IOException {
+        StringBuilder text = new StringBuilder("the source has " + size(tally) + verdict);
         for (Finding finding : Finding.values()) {
             if (tally.count(finding) > 0) {
                 text.append("\n  ").append(tally.count(finding)).append(' ').append(finding.label);
@@ -87,7 +103,10 @@ final class Report {
     }
 
     private static String omissions(Tally tally) {
-        return tally.count(Finding.OMITTED) == 0 ? "" : "; " + tally.count(Finding.OMITTED) + " cannot be copied";
+        return Stream.of(Finding.OMITTED, Finding.LOST_LEASE, Finding.EPHEMERAL, Finding.LOCKED)
+                .filter(finding -> tally.count(finding) > 0)
+                .map(finding -> "; " + tally.count(finding) + " " + finding.label)
+                .collect(Collectors.joining());
     }
 
     private static String writes(Tally tally) {

@@ -6,12 +6,25 @@ import java.util.List;
 
 /** A system to copy from. An implementation sends no request that changes data. */
 interface Source extends AutoCloseable {
+    /**
+     * A point in the history of a source.
+     *
+     * @param cluster the id of the cluster; empty if it shows none
+     */
+    record Position(String address, String cluster, long revision) {}
+
     /** Receives the data of a source. */
     interface Sink {
         void put(Entry entry);
 
-        /** Reports an entry that belongs to a lease or session. */
+        /** Reports an entry that ends with its session, or whose lease has expired. */
         void ephemeral(ByteString key);
+
+        /** Reports that a session holds an entry, which is also delivered. */
+        default void locked(ByteString key) {}
+
+        /** Reports a key whose lease Store cannot have. */
+        void lostLease(ByteString key, String reason);
 
         /** Reports persistent data that cannot be copied. */
         void omit(ByteString key, String reason);
@@ -26,12 +39,18 @@ interface Source extends AutoCloseable {
     interface ChangeSink extends Sink {
         void delete(ByteString key);
 
-        /** Writes the changes that were received so far. */
+        /** Reports leases that their owners have renewed. */
+        void renewed(List<Expiry> leases);
+
+        /** Writes the changes that were received so far. An idle source also calls this, every few seconds or more often. */
         void flush();
     }
 
     /** Makes the first request, and returns whether the address leads to Store itself. */
     boolean isStore(BlockingClient store);
+
+    /** Reads the newest revision of the whole source, linearizably. */
+    Position position();
 
     /** Sentences for the plan about the state that no migration from this source copies. */
     List<String> notes();

@@ -17,7 +17,9 @@ final class Tally {
         EXTRA("only in Store"),
         SEQUENCE("with a lower sequence counter in Store"),
         EPHEMERAL("ephemeral, not copied"),
-        OMITTED("cannot be copied");
+        OMITTED("cannot be copied"),
+        LOST_LEASE("on a lease that cannot be copied"),
+        LOCKED("locked by a session, copied without the lock");
 
         final String label;
 
@@ -32,6 +34,11 @@ final class Tally {
     long bytes;
     private final Map<Finding, Long> counts = new EnumMap<>(Finding.class);
     private final Map<Finding, List<String>> examples = new EnumMap<>(Finding.class);
+
+    /** Counts keys that only Store has, or had until this run deleted them. */
+    void addDeleted(List<ByteString> keys) {
+        keys.forEach(key -> add(Finding.EXTRA, key, ""));
+    }
 
     void add(Finding finding, ByteString key, String reason) {
         if (counts.merge(finding, 1L, Long::sum) <= EXAMPLES) {

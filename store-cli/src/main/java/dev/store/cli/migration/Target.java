@@ -1,14 +1,15 @@
 package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ImportBatch;
+import dev.store.api.v1.ImportScope;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The part of Store that a migration fills. */
-interface Target extends AutoCloseable {
+interface Target {
     /**
      * A conditional write.
      *
@@ -18,29 +19,33 @@ interface Target extends AutoCloseable {
     record Change(
             ByteString key,
             @Nullable Fingerprint before,
-            @Nullable Entry after) {}
+            @Nullable Entry after) {
+        int bytes() {
+            return after == null ? key.size() : after.bytes();
+        }
 
-    /** Delivers every entry that belongs to no lease or session. */
-    void scan(Consumer<Entry> entries);
+        boolean mayHaveExpired() {
+            return before != null && before.expiry() != null;
+        }
+    }
 
-    /** The most changes in one write. */
-    int batchSize();
+    ImportScope scope();
 
-    /** Applies changes in order, and returns the new version for each. Fails if a condition is false. */
-    List<Long> write(List<Change> changes);
+    /** Delivers every entry that belongs to no lease or session of another client. Returns the revision of the first read. */
+    long scan(Consumer<Entry> entries);
+
+    /** Adds a change to a batch. */
+    void encode(Change change, ImportBatch.Builder batch);
 
     /** Whether an empty target has this key and value too. */
     default boolean isBuiltIn(Entry entry) {
         return false;
     }
 
-    /** Moves a znode's sequence counter one step toward a minimum, and returns whether it has reached that minimum. */
-    default boolean advanceSequence(ByteString key, long minimum) {
-        return true;
+    /** Whether only a caller that is exempt from ACLs can complete and verify the copy of an entry. */
+    default boolean isProtected(Entry entry) {
+        return false;
     }
-
-    @Override
-    default void close() {}
 
     static LocalFailure changed(String detail) {
         return new LocalFailure(

@@ -36,13 +36,18 @@ final class Transactions {
     long commit(String namespace, Txn.Builder txn) {
         TxnRequest request = TxnRequest.newBuilder()
                 .setNamespace(namespace)
-                .setOperation(operation.build())
+                .setOperation(nextOperation())
                 .setTxn(txn)
                 .build();
-        long next = operation.getSequence() + 1;
-        operation.setSequence(next).setAcknowledgedBelow(next);
+
         TxnResponse response = client.unary(Methods.txn(), request);
         return response.getResult().getSucceeded() ? response.getHeader().getRevision() : 0;
+    }
+
+    OperationId nextOperation() {
+        OperationId id = operation.build();
+        operation.setSequence(id.getSequence() + 1).setAcknowledgedBelow(id.getSequence() + 1);
+        return id;
     }
 
     /** Requires that a key was last written at this revision, or that it does not exist if the revision is 0. */

@@ -14,7 +14,22 @@ final class ZnodeAcls {
     static final String HIDDEN = "its ACL is hidden without the permission ADMIN";
     private static final String OPEN = "31:world:anyone";
 
+    private static final int READ = 1;
+    private static final int CREATE = 4;
+    private static final int ADMIN = 16;
+
     private ZnodeAcls() {}
+
+    /** Whether an ACL keeps a client without an identity from reading the znode with its ACL, or from creating its children. */
+    static boolean isProtected(ByteString attributes, boolean isParent) {
+        int needed = READ | (isParent ? CREATE : 0);
+        int granted = 0;
+        for (ACL grant : decode(attributes)) {
+            needed |= grant.getId().getScheme().equals("digest") ? ADMIN : 0;
+            granted |= grant.getId().getScheme().equals("world") ? grant.getPerms() : 0;
+        }
+        return (granted & needed) != needed;
+    }
 
     /** Returns why Store cannot have this ACL, or null if it can. */
     static @Nullable String problem(List<ACL> acl) {

@@ -21,7 +21,7 @@ import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Walks a subtree of ZooKeeper or Store, parents first. A znode that cannot be copied is skipped with its descendants. */
+/** Walks a subtree of ZooKeeper, parents first. A znode that cannot be copied is skipped with its descendants. */
 final class ZnodeScan {
     static final String UNREADABLE = "the credential may not read it";
 
@@ -62,18 +62,22 @@ final class ZnodeScan {
         return path.isEmpty() ? "/" : path;
     }
 
-    static String child(String parent, String name) {
+    private static String child(String parent, String name) {
         return (parent.equals("/") ? "" : parent) + "/" + name;
     }
 
     /** The number of children ever created. The cversion counts creations and deletions, and may have overflowed. */
-    static long sequence(Stat stat) {
-        return Integer.toUnsignedLong(stat.getCversion() + stat.getNumChildren()) / 2;
+    private static int sequence(Stat stat) {
+        return (stat.getCversion() + stat.getNumChildren()) >>> 1;
     }
 
-    /** Combines the versions of the ACL and the data. */
-    static long version(int aclVersion, int dataVersion) {
-        return ((long) aclVersion << Integer.SIZE) | Integer.toUnsignedLong(dataVersion);
+    private static EntryMetadata metadata(Stat stat) {
+        return new EntryMetadata(
+                stat.getCzxid(),
+                stat.getMzxid(),
+                stat.getVersion(),
+                new EntryMetadata.Znode(
+                        stat.getCtime(), stat.getMtime(), stat.getAversion(), sequence(stat), stat.getPzxid()));
     }
 
     /** Returns the zxid before the first read. */
@@ -120,8 +124,7 @@ final class ZnodeScan {
         }
         List<ACL> acl = connection.read(responses.get(1), new GetACLResponse()).getAcl();
         ByteString value = data.getData() == null ? null : ByteString.copyFrom(data.getData());
-        Entry entry = new Entry(
-                key, value, ZnodeAcls.encode(acl), sequence(stat), version(stat.getAversion(), stat.getVersion()));
+        Entry entry = new Entry(key, value, ZnodeAcls.encode(acl), metadata(stat), null);
         String problem = problem(entry, acl);
         if (problem != null) {
             omitted.accept(key, problem);

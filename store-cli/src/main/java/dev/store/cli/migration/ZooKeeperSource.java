@@ -3,6 +3,7 @@ package dev.store.cli.migration;
 import com.google.protobuf.ByteString;
 import dev.store.cli.call.BlockingClient;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads a subtree of ZooKeeper. It finds changes by polling the zxid, because no watch reports a changed ACL. */
 final class ZooKeeperSource implements Source {
@@ -11,14 +12,14 @@ final class ZooKeeperSource implements Source {
     private final Server server;
     private final ZooKeeperConnection connection;
     private final String root;
-    private final int maxSequence;
+    private final ZnodeTypes types;
     private long scanZxid;
 
-    ZooKeeperSource(Server server, String root, int maxSequence) {
+    ZooKeeperSource(Server server, String root, ZnodeTypes types) {
         this.server = server;
         this.connection = new ZooKeeperConnection(server);
         this.root = root;
-        this.maxSequence = maxSequence;
+        this.types = types;
     }
 
     @Override
@@ -28,16 +29,24 @@ final class ZooKeeperSource implements Source {
 
     @Override
     public List<String> notes() {
-        return List.of(
-                "Not copied: sessions and their znodes, watches, and /zookeeper with its quotas.",
-                "Znodes get new versions, zxids and times. Container and TTL znodes become persistent.");
+        return Stream.concat(
+                        Stream.of(
+                                "Not copied: sessions and their znodes, watches, and /zookeeper with its quotas.",
+                                "ZooKeeper hides which znodes are containers or have a TTL. They never expire unless --container or --ttl names them."),
+                        types.warnings())
+                .toList();
+    }
+
+    @Override
+    public Source.Position position() {
+        return new Source.Position(server.address().toString(), "", connection.sync(root));
     }
 
     @Override
     public void scan(Source.Sink sink) {
         scanZxid = new ZnodeScan(
                         connection,
-                        entry -> deliver(entry, sink),
+                        entry -> sink.put(types.apply(entry)),
                         sink::ephemeral,
                         (key, reason) -> omit(key, reason, sink))
                 .run(root);
@@ -55,20 +64,10 @@ final class ZooKeeperSource implements Source {
         }
     }
 
-    private void deliver(Entry entry, Source.Sink sink) {
-        if (entry.sequence() > maxSequence) {
-            sink.omit(
-                    entry.key(),
-                    "its sequence counter " + entry.sequence() + " is above --max-sequence (affects only the counter)");
-            sink.put(new Entry(entry.key(), entry.value(), entry.attributes(), 0, 0));
-        } else {
-            sink.put(entry);
-        }
-    }
-
     @Override
     public void follow(Source.ChangeSink sink) {
         while (connection.sync(root) == scanZxid) {
+            sink.flush();
             Migration.pause(POLL_MILLIS);
         }
     }

@@ -10,6 +10,7 @@ import dev.store.compat.differential.consul.ConsulHttp;
 import dev.store.compat.differential.consul.ConsulResponse;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A client of Consul's HTTP API. */
 record ConsulClient(ConsulHttp http, String token) implements Client {
@@ -47,7 +48,12 @@ record ConsulClient(ConsulHttp http, String token) implements Client {
         if (JsonParser.parseString(send("GET", "kv/" + prefix + "?recurse", "").body()) instanceof JsonArray found) {
             for (JsonElement element : found) {
                 JsonObject entry = element.getAsJsonObject();
-                entries.put(entry.get("Key").getAsString(), entry.get("Value") + " " + entry.get("Flags"));
+                entries.put(
+                        entry.get("Key").getAsString(),
+                        Stream.of("Value", "Flags", "LockIndex", "CreateIndex", "ModifyIndex")
+                                .map(entry::get)
+                                .toList()
+                                .toString());
             }
         }
         return entries;

@@ -9,6 +9,8 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -19,6 +21,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -64,11 +67,18 @@ final class EtcdClient implements Client {
                 .build());
     }
 
-    void putWithLease(String key) {
+    long putWithLease(String key, long ttlSeconds) {
         long lease = LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build())
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
                 .getID();
         keys().put(PutRequest.newBuilder().setKey(bytes(key)).setLease(lease).build());
+        return lease;
+    }
+
+    LeaseTimeToLiveResponse timeToLive(long lease) {
+        return LeaseGrpc.newBlockingStub(channel)
+                .leaseTimeToLive(
+                        LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
     }
 
     @Override
@@ -85,10 +95,14 @@ final class EtcdClient implements Client {
     @Override
     public Map<String, String> read(String prefix) {
         return range(prefix).getKvsList().stream()
-                .filter(entry -> entry.getLease() == 0)
                 .collect(Collectors.toMap(
                         entry -> entry.getKey().toString(StandardCharsets.ISO_8859_1),
-                        entry -> entry.getValue().toString(StandardCharsets.ISO_8859_1)));
+                        entry -> entry.getValue().toString(StandardCharsets.ISO_8859_1)
+                                + List.of(
+                                        entry.getCreateRevision(),
+                                        entry.getModRevision(),
+                                        entry.getVersion(),
+                                        entry.getLease())));
     }
 
     @Override

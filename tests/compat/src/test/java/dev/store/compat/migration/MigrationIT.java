@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code store migrate} against the real servers, and reads the result as their clients do. Each test has its own prefix. */
 class MigrationIT {
@@ -52,13 +55,16 @@ class MigrationIT {
         administrator = createToken("administrator");
         run(0, "role add narrow");
         run(0, "role grant narrow read,write -n migrations");
-        run(0, "role grant narrow read etcd/narrow/ --prefix");
-        run(0, "role grant narrow write etcd/narrow/a --prefix");
+        run(0, "role grant narrow read,write etcd/narrow/ --prefix");
         createToken("narrow");
         run(0, "access mode enforce --token @administrator");
         Files.writeString(directory.resolve("etcd-user"), "\ufeffreader:secret\r\n");
         Files.writeString(directory.resolve("zookeeper-user"), "app:secret\n");
         Files.writeString(directory.resolve("wrong"), "reader:wrong");
+        createConsulUser();
+    }
+
+    private static void createConsulUser() throws IOException {
         ConsulClient consul = new ConsulClient(servers.consul, "root");
         String policy = consul.create("acl/policy", """
                 {"Name": "reader", "Rules": "key_prefix \\"consul/\\" {policy = \\"read\\"} session_prefix \\"\\" {policy = \\"read\\"}"}
@@ -80,9 +86,12 @@ class MigrationIT {
                 EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
             source.put("etcd/live/large", "x".repeat(1_400_000));
             source.put("etcd/live/binary\0ÿ", "\0ÿ");
-            source.putWithLease("etcd/live/leased");
-            assertThat(switchOver("etcd", servers.etcdTls, "etcd/live/", source, target))
-                    .contains("1 ephemeral, not copied");
+            long lease = source.putWithLease("etcd/live/leased", 2_592_000);
+
+            switchOver("etcd", servers.etcdTls, "etcd/live/", source, target);
+
+            assertThat(target.timeToLive(lease).getGrantedTTL()).isEqualTo(2_592_000);
+            assertThat(Long.parseLong(target.state())).isGreaterThan(Long.parseLong(source.state()));
         }
     }
 
@@ -139,7 +148,8 @@ class MigrationIT {
         String output = run(0, command);
         assertThat(output)
                 .contains(
-                        "1 created, 0 updated, 1 deleted",
+                        // The parent of a znode changes with its children.
+                        "1 created, " + (system.equals("zookeeper") ? 1 : 0) + " updated, 1 deleted",
                         "verified: the source and Store have the same "
                                 + source.read(prefix).size() + " ");
         assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
@@ -180,24 +190,29 @@ class MigrationIT {
             target.put("etcd/gap/new", "the application's");
             source.put("etcd/gap/new", "2");
             assertThat(migration.end().exitCode()).as(migration.printed()).isEqualTo(5);
-            assertThat(target.read("etcd/gap/")).isEqualTo(Map.of("etcd/gap/new", "the application's"));
+            assertThat(target.read("etcd/gap/")).containsOnlyKeys("etcd/gap/new");
+            assertThat(target.read("etcd/gap/").get("etcd/gap/new")).startsWith("the application's");
         }
     }
 
     @Test
-    void aCopyThatANarrowRoleStopsHalfwayIsResumed() {
+    void aMissingGrantAndEachKindOfLossAreNamedBeforeTheFirstWrite() {
         try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
                 EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
             // Each of these values fills a transaction.
             source.put("etcd/narrow/a", "x".repeat(300_000));
             source.put("etcd/narrow/b", "x".repeat(300_000));
-            String command = migrate("etcd", servers.etcd, "etcd/narrow/");
-            run(7, command.replace("@administrator", "@narrow"));
-            assertThat(target.read("etcd/narrow/").keySet()).containsExactly("etcd/narrow/a");
+            String command = migrate("etcd", servers.etcd, "etcd/narrow/").replace("@administrator", "@narrow");
 
+            assertThat(run(7, command)).contains("read,write,manage");
+            run(0, "role grant narrow manage etcd/narrow/ --prefix --token @administrator");
             source.put("etcd/narrow/oversized\033", "x".repeat(2_000_000));
-            assertThat(run(0, command + " --allow-incomplete"))
-                    .contains("1 created", "2000000 bytes", "1 cannot be copied")
+            source.putWithLease("etcd/narrow/decade", 315_360_000);
+            assertThat(run(5, command + " --allow-incomplete")).contains("pass --allow-lost-leases");
+            assertThat(target.read("etcd/narrow/")).isEmpty();
+
+            assertThat(run(0, command + " --allow-incomplete --allow-lost-leases"))
+                    .contains("2 created", "2000000 bytes", "1 cannot be copied")
                     .doesNotContain("\033");
         }
     }
@@ -218,7 +233,8 @@ class MigrationIT {
         assertThat(target.read("consul/used/")).containsOnlyKeys("consul/used/own");
 
         target.delete("consul/used/own");
-        run(0, command);
+        assertThat(run(0, command)).contains("1 locked by a session");
+        assertThat(source.read("consul/used/")).containsAllEntriesOf(target.read("consul/used/"));
         assertThat(run(5, command.replace(" --source-credential consul-user", "")))
                 .contains("hides it");
         assertThat(target.read("consul/used/")).containsOnlyKeys("consul/used/release");
@@ -244,15 +260,118 @@ class MigrationIT {
                     .contains(
                             "/acl/secret: the credential may not read it",
                             "/acl/masked: its ACL is hidden",
-                            "scheme sasl",
-                            "sequence counter 3");
+                            "scheme sasl");
             assertThat(target.read("/acl/")).isEmpty();
 
-            String incomplete = migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete";
+            String incomplete =
+                    migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete --max-sequence 2";
             run(0, incomplete);
+            assertThat(source.read("/acl/")).containsAllEntriesOf(target.read("/acl/"));
             Map<String, String> copied = target.read("/acl/");
             assertThat(run(7, incomplete.replace("zookeeper-user", "wrong"))).contains("The copy in Store was kept");
             assertThat(target.read("/acl/")).containsKey("/acl/secret").isEqualTo(copied);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "consul", "zookeeper"})
+    void followStopsBeforeItCopiesAClearingAndAtAnotherClientsWrite(String system) {
+        try (Client source = source(system);
+                Client target = target(system)) {
+            String prefix = fill(system, source, "cleared", 10);
+            String command = migrate(system, prefix);
+            Running cleared = follow(command);
+            IntStream.range(0, 9).forEach(i -> source.delete(prefix + i));
+
+            assertThat(cleared.end().exitCode()).as(cleared.printed()).isEqualTo(5);
+            assertThat(run(5, command)).contains("--allow-deletions");
+            assertThat(target.read(prefix)).containsKeys(prefix + 5, prefix + 8);
+
+            Running disturbed = follow(command + " --allow-deletions");
+            assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
+            target.put(prefix + "brief", "x");
+            target.delete(prefix + "brief");
+            assertThat(disturbed.end().exitCode()).as(disturbed.printed()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void deletionsAddUpOverRunsAndARewriteOfTheSameValueIsAChange() {
+        try (Client source = source("etcd");
+                Client target = target("etcd")) {
+            String prefix = fill("etcd", source, "gradual", 10);
+            String command = migrate("etcd", prefix);
+            run(0, command);
+            IntStream.range(0, 4).forEach(i -> source.delete(prefix + i));
+            run(0, command);
+            IntStream.range(4, 6).forEach(i -> source.delete(prefix + i));
+            assertThat(run(5, command)).contains("shrunk from 10 to 4");
+
+            target.put(prefix + 9, "value");
+            assertThat(run(5, command + " --allow-deletions")).contains("another client");
+            run(8, migrate("etcd", prefix + 9) + " --dry-run");
+            run(0, migrate("etcd", prefix + 9) + " --dry-run --content-only");
+        }
+    }
+
+    @Test
+    void aSourceIsRecognizedByItsHistoryAndNotByItsAddress() throws Exception {
+        Map<String, Integer> otherPorts =
+                Map.of("etcd", servers.etcdTls, "consul", servers.consulTls, "zookeeper", servers.zooKeeperTls);
+        otherPorts.forEach((system, port) -> {
+            try (Client source = source(system)) {
+                String prefix = fill(system, source, "rebuilt", 3);
+                source.put(prefix + 0, "newer");
+                run(0, migrate(system, port, prefix) + TLS);
+                run(0, migrate(system, prefix));
+            }
+        });
+        servers.rebuildSources();
+        createConsulUser();
+
+        for (String system : otherPorts.keySet()) {
+            try (Client source = source(system);
+                    Client target = target(system)) {
+                String prefix = fill(system, source, "rebuilt", 3);
+                fill(system, source, "padding", 20);
+                Map<String, String> copied = target.read(prefix);
+
+                assertThat(run(5, migrate(system, prefix) + " --allow-deletions"))
+                        .contains("rebuilt or restored");
+                assertThat(target.read(prefix)).isEqualTo(copied);
+                run(0, migrate(system, prefix) + " --allow-other-source");
+                assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
+            }
+        }
+    }
+
+    @Test
+    void aCopyThatExceedsAQuotaIsNotBegun() {
+        try (Client source = source("consul")) {
+            IntStream.range(0, 3).forEach(i -> source.put("consul/quota/" + i, "x".repeat(300_000)));
+            run(0, "namespace quota small --bytes 700000 --token @administrator");
+            String command = migrate("consul", "consul/quota/") + " -n small";
+
+            assertThat(run(5, command)).contains("bytes in the quota of namespace small");
+            assertThat(run(8, command + " --dry-run")).contains("Store would refuse", "3 missing in Store");
+        }
+    }
+
+    @Test
+    void namedZnodesExpireInStore() {
+        try (Client source = source("zookeeper");
+                Client target = target("zookeeper")) {
+            String prefix = fill("zookeeper", source, "types", 3);
+            source.put("/types/0/child", "x");
+            source.put("/types/1/child", "x");
+            run(0, migrate("zookeeper", prefix) + " --container /types/0* --ttl /types/1=1ms");
+            assertThat(run(0, migrate("zookeeper", prefix))).contains("no differences");
+
+            target.delete("/types/0/child");
+            target.delete("/types/1/child");
+            Await.until(Await.TIMEOUT, "the expiry", () -> target.read(prefix)
+                    .keySet()
+                    .equals(Set.of("/types", "/types/2")));
         }
     }
 
@@ -268,6 +387,43 @@ class MigrationIT {
                         "migrate from zookeeper 127.0.0.1:" + servers.storeZooKeeper + " --target 127.0.0.1:"
                                 + servers.zooKeeper))
                 .contains("is not Store's ZooKeeper port");
+    }
+
+    private static Client source(String system) {
+        return switch (system) {
+            case "etcd" -> new EtcdClient(servers.etcd).asRoot();
+            case "consul" -> new ConsulClient(servers.consul, "root");
+            default -> new ZooKeeperClient(servers.zooKeeper, "app:secret");
+        };
+    }
+
+    private static Client target(String system) {
+        return switch (system) {
+            case "etcd" -> new EtcdClient(servers.store).withToken(administrator);
+            case "consul" -> new ConsulClient(servers.store, administrator);
+            default -> new ZooKeeperClient(servers.storeZooKeeper, "store-token:" + administrator);
+        };
+    }
+
+    /** Writes numbered entries, and returns their prefix. */
+    private static String fill(String system, Client source, String name, int count) {
+        String parent = (system.equals("zookeeper") ? "" : system) + "/" + name;
+        source.put(parent, "parent");
+        IntStream.range(0, count).forEach(i -> source.put(parent + "/" + i, "value"));
+        return parent + "/";
+    }
+
+    private static Running follow(String command) {
+        Running migration = store.start(Servers.words(command + " --follow"));
+        await(migration, () -> migration.printed().contains("waiting for changes"));
+        return migration;
+    }
+
+    private static String migrate(String system, String prefix) {
+        return migrate(
+                system,
+                system.equals("etcd") ? servers.etcd : system.equals("consul") ? servers.consul : servers.zooKeeper,
+                prefix);
     }
 
     private static String migrate(String system, int port, String prefix) {

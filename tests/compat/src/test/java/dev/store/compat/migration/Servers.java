@@ -51,6 +51,23 @@ final class Servers implements AutoCloseable {
         Files.writeString(
                 directory.resolve("identity.pem"), identity.getPrivateKeyPEM() + identity.getCertificatePEM());
         startStore();
+        startSources();
+        ConsulClient member = new ConsulClient(store, "");
+        process("store")
+                .awaitReady(() -> member.send("GET", "status/leader", "").body().contains("127.0.0.1"));
+    }
+
+    /** Replaces the sources with empty ones at the same addresses. */
+    void rebuildSources() throws Exception {
+        Path old = Files.createTempDirectory(directory, "old");
+        List.of("etcd", "consul", "zookeeper").forEach(name -> process(name).close());
+        for (String name : List.of("etcd", "zookeeper", "zookeeper.log")) {
+            Files.move(directory.resolve(name), old.resolve(name));
+        }
+        startSources();
+    }
+
+    private void startSources() throws Exception {
         startConsul();
         startZooKeeper();
         restartEtcd();
@@ -70,9 +87,6 @@ final class Servers implements AutoCloseable {
                 .awaitReady(
                         () -> client.send("GET", "acl/token/self", "").body().contains("global-management"));
         process("zookeeper").awaitReady(() -> process("zookeeper").log().contains("ContainerManager"));
-        ConsulClient member = new ConsulClient(store, "");
-        process("store")
-                .awaitReady(() -> member.send("GET", "status/leader", "").body().contains("127.0.0.1"));
     }
 
     private void startStore() throws IOException {
@@ -80,7 +94,7 @@ final class Servers implements AutoCloseable {
                 node: {name: n1, data: store, warm-up: false}
                 client: {listen: "127.0.0.1:%d"}
                 raft: {listen: "127.0.0.1:%d"}
-                zookeeper: {listen: "127.0.0.1:%d"}
+                zookeeper: {listen: "127.0.0.1:%d", container-check-interval: 1s}
                 http: {listen: ""}
                 dns: {listen: ""}
                 tls: {mode: accept, certificate: identity.pem, key: identity.pem, authorities: ca.pem}

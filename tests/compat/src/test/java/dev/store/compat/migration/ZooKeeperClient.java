@@ -69,7 +69,7 @@ final class ZooKeeperClient implements Client {
             Stat stat = new Stat();
             String content = Arrays.toString(session.getData(path, false, stat)) + session.getACL(path, stat);
             if (withStat || stat.getEphemeralOwner() == 0) {
-                nodes.put(path, withStat ? stat.toString() : content);
+                nodes.put(path, withStat ? stat.toString() : content + withoutChildren(stat));
             }
             for (String child : stat.getNumChildren() == 0 ? List.<String>of() : session.getChildren(path, false)) {
                 nodes.putAll(walk((path + "/" + child).replace("//", "/"), withStat));
@@ -78,6 +78,12 @@ final class ZooKeeperClient implements Client {
             // The migration has not created the znode yet, or has just deleted it.
         }
         return nodes;
+    }
+
+    /** The Stat if all children were deleted, which does not depend on the ephemeral ones that a copy lacks. */
+    private static String withoutChildren(Stat stat) {
+        return List.of(stat.getCzxid(), stat.getMzxid(), stat.getPzxid(), stat.getCtime(), stat.getMtime()) + " "
+                + List.of(stat.getVersion(), stat.getAversion(), stat.getCversion() + stat.getNumChildren());
     }
 
     private static <T> T call(Callable<T> request) {

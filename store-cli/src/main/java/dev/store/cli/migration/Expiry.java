@@ -1,0 +1,38 @@
+package dev.store.cli.migration;
+
+import dev.store.api.v1.ImportedLease;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reason why a server deletes an entry by itself: a lease, or the type of a znode.
+ *
+ * @param leaseId 0 for a znode
+ * @param ttlMillis 0 for a container, and for a lease that was read from Store
+ * @param deadlineNanos when a lease of the source expires, by {@link System#nanoTime}
+ */
+record Expiry(long leaseId, long ttlMillis, long deadlineNanos) {
+    static Expiry ofZnode(long ttlMillis) {
+        return new Expiry(0, ttlMillis, 0);
+    }
+
+    /** The id of the lease; 0 if there is none. */
+    static long leaseOf(@Nullable Expiry expiry) {
+        return expiry == null ? 0 : expiry.leaseId;
+    }
+
+    /** Store itself compares the TTL of a lease, whenever the lease is imported. */
+    static boolean same(@Nullable Expiry one, @Nullable Expiry other) {
+        return leaseOf(one) == 0 ? Objects.equals(one, other) : leaseOf(one) == leaseOf(other);
+    }
+
+    ImportedLease toLease() {
+        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        return ImportedLease.newBuilder()
+                .setLeaseId(leaseId)
+                .setTtlMs(ttlMillis)
+                .setRemainingMs(Math.max(1, Math.min(ttlMillis, remainingMillis)))
+                .build();
+    }
+}
