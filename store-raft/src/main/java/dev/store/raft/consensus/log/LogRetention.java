@@ -52,6 +52,10 @@ public final class LogRetention {
     /** Returns the last log index that can be purged after a snapshot; -1 for none. Called by the apply thread. */
     public long purgeIndex(long snapshotIndex, long snapshotBytes) throws IOException {
         long purgeIndex = Math.max(wanted(snapshotIndex, snapshotBytes), snapshotIndex - memory.maxEntriesKept());
+        if (purged.bytesKept() > 0) {
+            // A segment that ends with the snapshot may still be open now, and yet be closed when Ratis purges.
+            purgeIndex = Math.min(purgeIndex, snapshotIndex - 1);
+        }
         if (purgeIndex < known) {
             return NONE;
         }
