@@ -68,6 +68,15 @@ public record FoundingId(String origin, String random, boolean committed) {
         return isKnown() && !isForming();
     }
 
+    public boolean isRestored() {
+        return origin.startsWith("restored");
+    }
+
+    /** Whether the member has a restored state, and has not heard from any leader since. */
+    public boolean isJustRestored() {
+        return isRestored() && random.isEmpty();
+    }
+
     public boolean isUpgraded() {
         return origin.equals(UPGRADED.origin);
     }

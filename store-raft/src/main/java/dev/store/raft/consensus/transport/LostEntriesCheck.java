@@ -51,6 +51,15 @@ public final class LostEntriesCheck {
         }
     }
 
+    /** Whether a leader's request shows that this member once had more entries than it has now. */
+    boolean isShownBy(AppendEntriesRequestProto append) {
+        long last = lastIndex.getAsLong();
+        return last >= 0
+                && append.getCommitInfosList().stream()
+                        .anyMatch(reported ->
+                                reported.getServer().getId().equals(self) && reported.getCommitIndex() > last);
+    }
+
     private void compare(long committed, long last) {
         if (last >= 0 && last < committed) {
             String problem = "this member lost entries that it had acknowledged: its log ended at index " + last

@@ -44,6 +44,9 @@ public final class OwnFounding implements FoundingCheck {
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean logOpened;
 
+    /** The history that this member belonged to before it was restored, once a leader has shown that. */
+    private volatile @Nullable FoundingId former;
+
     OwnFounding(Path directory, FoundingId stored) {
         this.directory = directory;
         this.stored = stored;
@@ -167,7 +170,7 @@ public final class OwnFounding implements FoundingCheck {
     @Override
     public @Nullable String refusal(String member, FoundingId theirs) {
         FoundingId ours = id();
-        if (!ours.differsFrom(theirs) || ours.yieldsTo(theirs) || theirs.yieldsTo(ours)) {
+        if (!theirs.equals(former) && (!ours.differsFrom(theirs) || ours.yieldsTo(theirs) || theirs.yieldsTo(ours))) {
             return null;
         }
         others.met(member, theirs, ours);
@@ -181,11 +184,31 @@ public final class OwnFounding implements FoundingCheck {
     @Nullable
     String raftRefusal(RaftRpcRequestProto header, FoundingId theirs, boolean fromLeader) {
         FoundingId ours = id();
-        if (!ours.differsFrom(theirs) || (fromLeader && ours.yieldsTo(theirs))) {
+        // Two restores of one state have the same origin. A member that is left from the first has the longer log, and
+        // would win the votes of the second one's founders. Only a leader proves that its history has a majority.
+        boolean leftover = !fromLeader && ours.isJustRestored() && theirs.isFinal();
+        boolean apart = leftover || theirs.equals(former) || (!fromLeader && theirs.isJustRestored() && ours.isFinal());
+        if (!apart && (!ours.differsFrom(theirs) || (fromLeader && ours.yieldsTo(theirs)))) {
             return null;
         }
-        String reported = refusal(RaftIds.name(header.getRequestorId().toStringUtf8()), theirs);
+        String member = RaftIds.name(header.getRequestorId().toStringUtf8());
+        if (leftover) {
+            others.met(member, theirs, ours);
+        }
+        String reported = refusal(member, theirs);
         return reported == null ? difference(ours, theirs) : reported;
+    }
+
+    /** Whether this member was restored, and does not know its cluster's final id yet. */
+    boolean awaitsRestoredLeader() {
+        return !stored.committed() && stored.isRestored();
+    }
+
+    /** Refuses a history from now on, because following it would undo this member's restore. */
+    void wasMemberOf(FoundingId history) {
+        if (history.isFinal()) {
+            former = history;
+        }
     }
 
     private static String difference(FoundingId ours, FoundingId theirs) {

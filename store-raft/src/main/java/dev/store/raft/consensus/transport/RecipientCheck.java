@@ -134,6 +134,11 @@ public final class RecipientCheck implements ServerInterceptor {
         FoundingId sender = stamps.read(request);
         boolean fromLeader =
                 message instanceof AppendEntriesRequestProto || message instanceof InstallSnapshotRequestProto;
+        if (message instanceof AppendEntriesRequestProto append
+                && founding.awaitsRestoredLeader()
+                && lostEntries.isShownBy(append)) {
+            founding.wasMemberOf(sender);
+        }
         String foreign = founding.raftRefusal(request, sender, fromLeader);
         if (foreign != null) {
             return "member " + self + " " + foreign;

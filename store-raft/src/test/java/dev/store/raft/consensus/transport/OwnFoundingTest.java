@@ -31,7 +31,10 @@ class OwnFoundingTest {
         "upgraded, new-A?, false, false, false",
         "new-A, upgraded, false, false, true",
         "upgraded, restored7-A, false, false, true",
-        "restored7?, restored7-A, true, true, false",
+        "restored7?, restored7-A, true, false, true",
+        "restored7-A, restored7?, true, false, false",
+        "restored7?, restored7-A?, true, true, false",
+        "restored7-A?, restored7-A, true, true, false",
         "restored7?, restored8-A, false, false, true",
         "restored7?, new-A, false, false, true",
         "restored7-A, restored7-B, false, false, true"
