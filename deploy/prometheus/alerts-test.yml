@@ -535,8 +535,23 @@ tests:
               job: store
               severity: warning
             exp_annotations:
-              summary: "the leader cannot save or delete backups"
+              summary: "a voter cannot save, check or delete backups"
               description: "`store status` shows the reason."
+  - name: StoreBackupIncomplete
+    interval: 1m
+    input_series:
+      - series: 'store_backup_incomplete{job="store",instance="n1"}'
+        values: '1x60'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: StoreBackupIncomplete
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "the continuous backup has a gap"
+              description: "`store doctor` names the revisions that cannot be restored."
   - name: StoreHasProblems
     interval: 1m
     input_series:

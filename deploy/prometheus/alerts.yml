@@ -182,8 +182,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the leader cannot save or delete backups"
+          summary: "a voter cannot save, check or delete backups"
           description: "`store status` shows the reason."
+      - alert: StoreBackupIncomplete
+        expr: max by (namespace, job) (store_backup_incomplete) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the continuous backup has a gap"
+          description: "`store doctor` names the revisions that cannot be restored."
       - alert: StoreHasProblems
         expr: store_problems > 0
         for: 30m

@@ -26,6 +26,7 @@ const (
 	Maintenance_Diagnose_FullMethodName      = "/store.v1.Maintenance/Diagnose"
 	Maintenance_Hash_FullMethodName          = "/store.v1.Maintenance/Hash"
 	Maintenance_Snapshot_FullMethodName      = "/store.v1.Maintenance/Snapshot"
+	Maintenance_BackupNow_FullMethodName     = "/store.v1.Maintenance/BackupNow"
 )
 
 // MaintenanceClient is the client API for Maintenance service.
@@ -44,6 +45,9 @@ type MaintenanceClient interface {
 	Hash(ctx context.Context, in *HashRequest, opts ...grpc.CallOption) (*HashResponse, error)
 	// Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it.
 	Snapshot(ctx context.Context, in *SnapshotRequest, opts ...grpc.CallOption) (Maintenance_SnapshotClient, error)
+	// Makes the leader save a snapshot to the continuous backup, and responds when the leader has read it back. It needs
+	// MANAGE on CLUSTER.
+	BackupNow(ctx context.Context, in *BackupNowRequest, opts ...grpc.CallOption) (*BackupNowResponse, error)
 }
 
 type maintenanceClient struct {
@@ -122,6 +126,15 @@ func (x *maintenanceSnapshotClient) Recv() (*SnapshotChunk, error) {
 	return m, nil
 }
 
+func (c *maintenanceClient) BackupNow(ctx context.Context, in *BackupNowRequest, opts ...grpc.CallOption) (*BackupNowResponse, error) {
+	out := new(BackupNowResponse)
+	err := c.cc.Invoke(ctx, Maintenance_BackupNow_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // MaintenanceServer is the server API for Maintenance service.
 // All implementations must embed UnimplementedMaintenanceServer
 // for forward compatibility
@@ -138,6 +151,9 @@ type MaintenanceServer interface {
 	Hash(context.Context, *HashRequest) (*HashResponse, error)
 	// Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it.
 	Snapshot(*SnapshotRequest, Maintenance_SnapshotServer) error
+	// Makes the leader save a snapshot to the continuous backup, and responds when the leader has read it back. It needs
+	// MANAGE on CLUSTER.
+	BackupNow(context.Context, *BackupNowRequest) (*BackupNowResponse, error)
 	mustEmbedUnimplementedMaintenanceServer()
 }
 
@@ -159,6 +175,9 @@ func (UnimplementedMaintenanceServer) Hash(context.Context, *HashRequest) (*Hash
 }
 func (UnimplementedMaintenanceServer) Snapshot(*SnapshotRequest, Maintenance_SnapshotServer) error {
 	return status.Errorf(codes.Unimplemented, "method Snapshot not implemented")
+}
+func (UnimplementedMaintenanceServer) BackupNow(context.Context, *BackupNowRequest) (*BackupNowResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method BackupNow not implemented")
 }
 func (UnimplementedMaintenanceServer) mustEmbedUnimplementedMaintenanceServer() {}
 
@@ -266,6 +285,24 @@ func (x *maintenanceSnapshotServer) Send(m *SnapshotChunk) error {
 	return x.ServerStream.SendMsg(m)
 }
 
+func _Maintenance_BackupNow_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(BackupNowRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MaintenanceServer).BackupNow(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Maintenance_BackupNow_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MaintenanceServer).BackupNow(ctx, req.(*BackupNowRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Maintenance_ServiceDesc is the grpc.ServiceDesc for Maintenance service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -288,6 +325,10 @@ var Maintenance_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Hash",
 			Handler:    _Maintenance_Hash_Handler,
+		},
+		{
+			MethodName: "BackupNow",
+			Handler:    _Maintenance_BackupNow_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -66,10 +66,11 @@ spec:
               cd /var/lib/store
               if [ -e data ]; then echo "the volume has data, so nothing is restored"; exit; fi
               rm -rf restoring
+              # With code 9, only a master key is missing. The member reports that until it gets the key.
               {{- if .Values.restore.at }}
-              store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}--set node.data=restoring
+              store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}--set node.data=restoring || [ $? = 9 ]
               {{- else }}
-              store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring
+              store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring || [ $? = 9 ]
               {{- end }}
               mv restoring data
           {{- include "store.memberContainer" . | nindent 10 }}

@@ -16,7 +16,7 @@ from store_client.v1 import cluster_pb2 as store_dot_v1_dot_cluster__pb2
 from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1astore/v1/maintenance.proto\x12\x08store.v1\x1a\x15store/v1/access.proto\x1a\x16store/v1/cluster.proto\x1a\x15store/v1/common.proto\"\x0f\n\rStatusRequest\"\xe7\x03\n\x0eStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x0f\n\x07version\x18\x03 \x01(\t\x12\"\n\x04role\x18\x04 \x01(\x0e\x32\x14.store.v1.MemberRole\x12\x0e\n\x06leader\x18\x05 \x01(\t\x12\x10\n\x08group_id\x18\x06 \x01(\t\x12!\n\x03log\x18\x07 \x01(\x0b\x32\x14.store.v1.LogFigures\x12)\n\x07storage\x18\x08 \x01(\x0b\x32\x18.store.v1.StorageFigures\x12\x10\n\x08problems\x18\t \x03(\t\x12\x0f\n\x07watches\x18\n \x01(\x03\x12\x0e\n\x06leases\x18\x0b \x01(\x03\x12\x16\n\x0euptime_seconds\x18\x0c \x01(\x03\x12%\n\x06memory\x18\r \x03(\x0b\x32\x15.store.v1.MemoryShare\x12!\n\x03tls\x18\x0e \x01(\x0b\x32\x14.store.v1.TlsFigures\x12\x1e\n\x16members_being_replaced\x18\x0f \x03(\t\x12\x0e\n\x06\x63ommit\x18\x10 \x01(\t\x12\x33\n\rfeature_level\x18\x11 \x01(\x0b\x32\x1c.store.v1.FeatureLevelStatus\"F\n\x12\x46\x65\x61tureLevelStatus\x12\x0f\n\x07\x63urrent\x18\x01 \x01(\x05\x12\x11\n\tsupported\x18\x02 \x01(\x05\x12\x0c\n\x04hold\x18\x03 \x01(\x05\"\"\n\x0f\x44iagnoseRequest\x12\x0f\n\x07threads\x18\x01 \x01(\x08\"\xef\x02\n\x10\x44iagnoseResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06now_ms\x18\x02 \x01(\x03\x12:\n\x08settings\x18\x03 \x03(\x0b\x32(.store.v1.DiagnoseResponse.SettingsEntry\x12\x13\n\x0bsync_counts\x18\x04 \x03(\x03\x12\x16\n\x0emax_heap_bytes\x18\x05 \x01(\x03\x12\x1c\n\x14machine_memory_bytes\x18\x06 \x01(\x03\x12\x10\n\x08platform\x18\x07 \x01(\t\x12)\n\x0b\x61\x63\x63\x65ss_mode\x18\x08 \x01(\x0e\x32\x14.store.v1.AccessMode\x12\x1b\n\x13stored_data_checked\x18\t \x01(\x08\x12\x0f\n\x07threads\x18\n \x03(\t\x1a/\n\rSettingsEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"\'\n\x14\x43lusterStatusRequest\x12\x0f\n\x07samples\x18\x01 \x01(\x05\"\x96\x01\n\x15\x43lusterStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\'\n\x07members\x18\x02 \x03(\x0b\x32\x16.store.v1.MemberReport\x12\x0e\n\x06now_ms\x18\x03 \x01(\x03\x12\x1a\n\x12sample_interval_ms\x18\x04 \x01(\x03\"\xab\x01\n\x0cMemberReport\x12 \n\x06member\x18\x01 \x01(\x0b\x32\x10.store.v1.Member\x12-\n\x06status\x18\x02 \x01(\x0b\x32\x18.store.v1.StatusResponseH\x00\x88\x01\x01\x12(\n\x07samples\x18\x03 \x03(\x0b\x32\x17.store.v1.RequestSample\x12\x15\n\rsamples_error\x18\x04 \x01(\tB\t\n\x07_status\"v\n\rRequestSample\x12\r\n\x05\x61t_ms\x18\x01 \x01(\x03\x12\x1b\n\x13requests_per_second\x18\x02 \x01(\x01\x12\x19\n\x11\x65rrors_per_second\x18\x03 \x01(\x01\x12\x0e\n\x06p50_ms\x18\x04 \x01(\x01\x12\x0e\n\x06p99_ms\x18\x05 \x01(\x01\"1\n\nTlsFigures\x12\x0c\n\x04mode\x18\x01 \x01(\t\x12\x15\n\rexpires_at_ms\x18\x02 \x01(\x03\"@\n\x0bMemoryShare\x12\n\n\x02of\x18\x01 \x01(\t\x12\x12\n\nheld_bytes\x18\x02 \x01(\x03\x12\x11\n\tmax_bytes\x18\x03 \x01(\x03\"\xc0\x01\n\nLogFigures\x12\x17\n\x0f\x63ommitted_index\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\x12\x13\n\x0b\x66irst_index\x18\x03 \x01(\x03\x12\x12\n\nlast_index\x18\x04 \x01(\x03\x12\x11\n\tlog_bytes\x18\x05 \x01(\x03\x12\x16\n\x0esnapshot_index\x18\x06 \x01(\x03\x12\x16\n\x0esnapshot_bytes\x18\x07 \x01(\x03\x12\x16\n\x0esnapshot_at_ms\x18\x08 \x01(\x03\"\xca\x01\n\x0eStorageFigures\x12\x15\n\rdb_size_bytes\x18\x01 \x01(\x03\x12\x12\n\nlive_bytes\x18\x02 \x01(\x03\x12\x16\n\x0e\x65stimated_keys\x18\x03 \x01(\x03\x12\x18\n\x10\x63ompact_revision\x18\x04 \x01(\x03\x12%\n\x1dphysically_compacted_revision\x18\x05 \x01(\x03\x12\x12\n\nstate_hash\x18\x06 \x01(\x06\x12\x12\n\nfree_bytes\x18\x07 \x01(\x03\x12\x0c\n\x04\x66ull\x18\x08 \x01(\x08\"\x1f\n\x0bHashRequest\x12\x10\n\x08revision\x18\x01 \x01(\x03\"\x88\x01\n\x0cHashResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04hash\x18\x02 \x01(\x06\x12\x15\n\rhash_revision\x18\x03 \x01(\x03\x12\x18\n\x10\x63ompact_revision\x18\x04 \x01(\x03\x12\x0f\n\x07\x65ntries\x18\x05 \x01(\x03\";\n\x0fSnapshotRequest\x12\x14\n\x0conly_current\x18\x01 \x01(\x08\x12\x12\n\nheartbeats\x18\x02 \x01(\x08\"a\n\rSnapshotChunk\x12)\n\x04head\x18\x01 \x01(\x0b\x32\x16.store.v1.SnapshotHeadH\x00\x88\x01\x01\x12\x0c\n\x04\x64\x61ta\x18\x02 \x01(\x0c\x12\x0e\n\x06sha256\x18\x03 \x01(\x0c\x42\x07\n\x05_head\"\x93\x01\n\x0cSnapshotHead\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\x12\x14\n\x0c\x61pplied_term\x18\x03 \x01(\x03\x12\x16\n\x0e\x65xpected_bytes\x18\x04 \x01(\x03\x12\x14\n\x0cmaybe_behind\x18\x05 \x01(\x08\x32\xd8\x02\n\x0bMaintenance\x12;\n\x06Status\x12\x17.store.v1.StatusRequest\x1a\x18.store.v1.StatusResponse\x12P\n\rClusterStatus\x12\x1e.store.v1.ClusterStatusRequest\x1a\x1f.store.v1.ClusterStatusResponse\x12\x41\n\x08\x44iagnose\x12\x19.store.v1.DiagnoseRequest\x1a\x1a.store.v1.DiagnoseResponse\x12\x35\n\x04Hash\x12\x15.store.v1.HashRequest\x1a\x16.store.v1.HashResponse\x12@\n\x08Snapshot\x12\x19.store.v1.SnapshotRequest\x1a\x17.store.v1.SnapshotChunk0\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1astore/v1/maintenance.proto\x12\x08store.v1\x1a\x15store/v1/access.proto\x1a\x16store/v1/cluster.proto\x1a\x15store/v1/common.proto\"\x0f\n\rStatusRequest\"\x90\x04\n\x0eStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x0f\n\x07version\x18\x03 \x01(\t\x12\"\n\x04role\x18\x04 \x01(\x0e\x32\x14.store.v1.MemberRole\x12\x0e\n\x06leader\x18\x05 \x01(\t\x12\x10\n\x08group_id\x18\x06 \x01(\t\x12!\n\x03log\x18\x07 \x01(\x0b\x32\x14.store.v1.LogFigures\x12)\n\x07storage\x18\x08 \x01(\x0b\x32\x18.store.v1.StorageFigures\x12\x10\n\x08problems\x18\t \x03(\t\x12\x0f\n\x07watches\x18\n \x01(\x03\x12\x0e\n\x06leases\x18\x0b \x01(\x03\x12\x16\n\x0euptime_seconds\x18\x0c \x01(\x03\x12%\n\x06memory\x18\r \x03(\x0b\x32\x15.store.v1.MemoryShare\x12!\n\x03tls\x18\x0e \x01(\x0b\x32\x14.store.v1.TlsFigures\x12\x1e\n\x16members_being_replaced\x18\x0f \x03(\t\x12\x0e\n\x06\x63ommit\x18\x10 \x01(\t\x12\x33\n\rfeature_level\x18\x11 \x01(\x0b\x32\x1c.store.v1.FeatureLevelStatus\x12\x0f\n\x07history\x18\x12 \x01(\t\x12\x16\n\x0eparent_history\x18\x13 \x01(\t\"F\n\x12\x46\x65\x61tureLevelStatus\x12\x0f\n\x07\x63urrent\x18\x01 \x01(\x05\x12\x11\n\tsupported\x18\x02 \x01(\x05\x12\x0c\n\x04hold\x18\x03 \x01(\x05\"\"\n\x0f\x44iagnoseRequest\x12\x0f\n\x07threads\x18\x01 \x01(\x08\"\x97\x03\n\x10\x44iagnoseResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06now_ms\x18\x02 \x01(\x03\x12:\n\x08settings\x18\x03 \x03(\x0b\x32(.store.v1.DiagnoseResponse.SettingsEntry\x12\x13\n\x0bsync_counts\x18\x04 \x03(\x03\x12\x16\n\x0emax_heap_bytes\x18\x05 \x01(\x03\x12\x1c\n\x14machine_memory_bytes\x18\x06 \x01(\x03\x12\x10\n\x08platform\x18\x07 \x01(\t\x12)\n\x0b\x61\x63\x63\x65ss_mode\x18\x08 \x01(\x0e\x32\x14.store.v1.AccessMode\x12\x1b\n\x13stored_data_checked\x18\t \x01(\x08\x12\x0f\n\x07threads\x18\n \x03(\t\x12&\n\x06\x62\x61\x63kup\x18\x0b \x01(\x0b\x32\x16.store.v1.BackupReport\x1a/\n\rSettingsEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"\xe3\x01\n\x0c\x42\x61\x63kupReport\x12\x19\n\x11target_checked_ms\x18\x01 \x01(\x03\x12\x15\n\rrestorable_ms\x18\x02 \x01(\x03\x12\x1b\n\x13restorable_revision\x18\x03 \x01(\x03\x12\x19\n\x11latest_checked_ms\x18\x04 \x01(\x03\x12\x16\n\x0e\x61ll_checked_ms\x18\x05 \x01(\x03\x12\x17\n\x0f\x63hecked_objects\x18\x06 \x01(\x03\x12\x15\n\rchecked_bytes\x18\x07 \x01(\x03\x12\x0c\n\x04gaps\x18\x08 \x03(\t\x12\x13\n\x0blast_damage\x18\t \x01(\t\"\'\n\x10\x42\x61\x63kupNowRequest\x12\x13\n\x0b\x61\x63\x63\x65pt_gaps\x18\x01 \x01(\x08\"\x82\x01\n\x11\x42\x61\x63kupNowResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0f\n\x07history\x18\x02 \x01(\t\x12\x10\n\x08revision\x18\x03 \x01(\x03\x12\x12\n\nsize_bytes\x18\x04 \x01(\x03\x12\x0c\n\x04gaps\x18\x05 \x03(\t\"\'\n\x14\x43lusterStatusRequest\x12\x0f\n\x07samples\x18\x01 \x01(\x05\"\x96\x01\n\x15\x43lusterStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\'\n\x07members\x18\x02 \x03(\x0b\x32\x16.store.v1.MemberReport\x12\x0e\n\x06now_ms\x18\x03 \x01(\x03\x12\x1a\n\x12sample_interval_ms\x18\x04 \x01(\x03\"\xab\x01\n\x0cMemberReport\x12 \n\x06member\x18\x01 \x01(\x0b\x32\x10.store.v1.Member\x12-\n\x06status\x18\x02 \x01(\x0b\x32\x18.store.v1.StatusResponseH\x00\x88\x01\x01\x12(\n\x07samples\x18\x03 \x03(\x0b\x32\x17.store.v1.RequestSample\x12\x15\n\rsamples_error\x18\x04 \x01(\tB\t\n\x07_status\"v\n\rRequestSample\x12\r\n\x05\x61t_ms\x18\x01 \x01(\x03\x12\x1b\n\x13requests_per_second\x18\x02 \x01(\x01\x12\x19\n\x11\x65rrors_per_second\x18\x03 \x01(\x01\x12\x0e\n\x06p50_ms\x18\x04 \x01(\x01\x12\x0e\n\x06p99_ms\x18\x05 \x01(\x01\"1\n\nTlsFigures\x12\x0c\n\x04mode\x18\x01 \x01(\t\x12\x15\n\rexpires_at_ms\x18\x02 \x01(\x03\"@\n\x0bMemoryShare\x12\n\n\x02of\x18\x01 \x01(\t\x12\x12\n\nheld_bytes\x18\x02 \x01(\x03\x12\x11\n\tmax_bytes\x18\x03 \x01(\x03\"\xc0\x01\n\nLogFigures\x12\x17\n\x0f\x63ommitted_index\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\x12\x13\n\x0b\x66irst_index\x18\x03 \x01(\x03\x12\x12\n\nlast_index\x18\x04 \x01(\x03\x12\x11\n\tlog_bytes\x18\x05 \x01(\x03\x12\x16\n\x0esnapshot_index\x18\x06 \x01(\x03\x12\x16\n\x0esnapshot_bytes\x18\x07 \x01(\x03\x12\x16\n\x0esnapshot_at_ms\x18\x08 \x01(\x03\"\xca\x01\n\x0eStorageFigures\x12\x15\n\rdb_size_bytes\x18\x01 \x01(\x03\x12\x12\n\nlive_bytes\x18\x02 \x01(\x03\x12\x16\n\x0e\x65stimated_keys\x18\x03 \x01(\x03\x12\x18\n\x10\x63ompact_revision\x18\x04 \x01(\x03\x12%\n\x1dphysically_compacted_revision\x18\x05 \x01(\x03\x12\x12\n\nstate_hash\x18\x06 \x01(\x06\x12\x12\n\nfree_bytes\x18\x07 \x01(\x03\x12\x0c\n\x04\x66ull\x18\x08 \x01(\x08\"\x1f\n\x0bHashRequest\x12\x10\n\x08revision\x18\x01 \x01(\x03\"\x88\x01\n\x0cHashResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04hash\x18\x02 \x01(\x06\x12\x15\n\rhash_revision\x18\x03 \x01(\x03\x12\x18\n\x10\x63ompact_revision\x18\x04 \x01(\x03\x12\x0f\n\x07\x65ntries\x18\x05 \x01(\x03\";\n\x0fSnapshotRequest\x12\x14\n\x0conly_current\x18\x01 \x01(\x08\x12\x12\n\nheartbeats\x18\x02 \x01(\x08\"a\n\rSnapshotChunk\x12)\n\x04head\x18\x01 \x01(\x0b\x32\x16.store.v1.SnapshotHeadH\x00\x88\x01\x01\x12\x0c\n\x04\x64\x61ta\x18\x02 \x01(\x0c\x12\x0e\n\x06sha256\x18\x03 \x01(\x0c\x42\x07\n\x05_head\"\x93\x01\n\x0cSnapshotHead\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\x12\x14\n\x0c\x61pplied_term\x18\x03 \x01(\x03\x12\x16\n\x0e\x65xpected_bytes\x18\x04 \x01(\x03\x12\x14\n\x0cmaybe_behind\x18\x05 \x01(\x08\x32\x9e\x03\n\x0bMaintenance\x12;\n\x06Status\x12\x17.store.v1.StatusRequest\x1a\x18.store.v1.StatusResponse\x12P\n\rClusterStatus\x12\x1e.store.v1.ClusterStatusRequest\x1a\x1f.store.v1.ClusterStatusResponse\x12\x41\n\x08\x44iagnose\x12\x19.store.v1.DiagnoseRequest\x1a\x1a.store.v1.DiagnoseResponse\x12\x35\n\x04Hash\x12\x15.store.v1.HashRequest\x1a\x16.store.v1.HashResponse\x12@\n\x08Snapshot\x12\x19.store.v1.SnapshotRequest\x1a\x17.store.v1.SnapshotChunk0\x01\x12\x44\n\tBackupNow\x12\x1a.store.v1.BackupNowRequest\x1a\x1b.store.v1.BackupNowResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.maintenance_pb2', globals())
@@ -29,41 +29,47 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _STATUSREQUEST._serialized_start=110
   _STATUSREQUEST._serialized_end=125
   _STATUSRESPONSE._serialized_start=128
-  _STATUSRESPONSE._serialized_end=615
-  _FEATURELEVELSTATUS._serialized_start=617
-  _FEATURELEVELSTATUS._serialized_end=687
-  _DIAGNOSEREQUEST._serialized_start=689
-  _DIAGNOSEREQUEST._serialized_end=723
-  _DIAGNOSERESPONSE._serialized_start=726
-  _DIAGNOSERESPONSE._serialized_end=1093
-  _DIAGNOSERESPONSE_SETTINGSENTRY._serialized_start=1046
-  _DIAGNOSERESPONSE_SETTINGSENTRY._serialized_end=1093
-  _CLUSTERSTATUSREQUEST._serialized_start=1095
-  _CLUSTERSTATUSREQUEST._serialized_end=1134
-  _CLUSTERSTATUSRESPONSE._serialized_start=1137
-  _CLUSTERSTATUSRESPONSE._serialized_end=1287
-  _MEMBERREPORT._serialized_start=1290
-  _MEMBERREPORT._serialized_end=1461
-  _REQUESTSAMPLE._serialized_start=1463
-  _REQUESTSAMPLE._serialized_end=1581
-  _TLSFIGURES._serialized_start=1583
-  _TLSFIGURES._serialized_end=1632
-  _MEMORYSHARE._serialized_start=1634
-  _MEMORYSHARE._serialized_end=1698
-  _LOGFIGURES._serialized_start=1701
-  _LOGFIGURES._serialized_end=1893
-  _STORAGEFIGURES._serialized_start=1896
-  _STORAGEFIGURES._serialized_end=2098
-  _HASHREQUEST._serialized_start=2100
-  _HASHREQUEST._serialized_end=2131
-  _HASHRESPONSE._serialized_start=2134
-  _HASHRESPONSE._serialized_end=2270
-  _SNAPSHOTREQUEST._serialized_start=2272
-  _SNAPSHOTREQUEST._serialized_end=2331
-  _SNAPSHOTCHUNK._serialized_start=2333
-  _SNAPSHOTCHUNK._serialized_end=2430
-  _SNAPSHOTHEAD._serialized_start=2433
-  _SNAPSHOTHEAD._serialized_end=2580
-  _MAINTENANCE._serialized_start=2583
-  _MAINTENANCE._serialized_end=2927
+  _STATUSRESPONSE._serialized_end=656
+  _FEATURELEVELSTATUS._serialized_start=658
+  _FEATURELEVELSTATUS._serialized_end=728
+  _DIAGNOSEREQUEST._serialized_start=730
+  _DIAGNOSEREQUEST._serialized_end=764
+  _DIAGNOSERESPONSE._serialized_start=767
+  _DIAGNOSERESPONSE._serialized_end=1174
+  _DIAGNOSERESPONSE_SETTINGSENTRY._serialized_start=1127
+  _DIAGNOSERESPONSE_SETTINGSENTRY._serialized_end=1174
+  _BACKUPREPORT._serialized_start=1177
+  _BACKUPREPORT._serialized_end=1404
+  _BACKUPNOWREQUEST._serialized_start=1406
+  _BACKUPNOWREQUEST._serialized_end=1445
+  _BACKUPNOWRESPONSE._serialized_start=1448
+  _BACKUPNOWRESPONSE._serialized_end=1578
+  _CLUSTERSTATUSREQUEST._serialized_start=1580
+  _CLUSTERSTATUSREQUEST._serialized_end=1619
+  _CLUSTERSTATUSRESPONSE._serialized_start=1622
+  _CLUSTERSTATUSRESPONSE._serialized_end=1772
+  _MEMBERREPORT._serialized_start=1775
+  _MEMBERREPORT._serialized_end=1946
+  _REQUESTSAMPLE._serialized_start=1948
+  _REQUESTSAMPLE._serialized_end=2066
+  _TLSFIGURES._serialized_start=2068
+  _TLSFIGURES._serialized_end=2117
+  _MEMORYSHARE._serialized_start=2119
+  _MEMORYSHARE._serialized_end=2183
+  _LOGFIGURES._serialized_start=2186
+  _LOGFIGURES._serialized_end=2378
+  _STORAGEFIGURES._serialized_start=2381
+  _STORAGEFIGURES._serialized_end=2583
+  _HASHREQUEST._serialized_start=2585
+  _HASHREQUEST._serialized_end=2616
+  _HASHRESPONSE._serialized_start=2619
+  _HASHRESPONSE._serialized_end=2755
+  _SNAPSHOTREQUEST._serialized_start=2757
+  _SNAPSHOTREQUEST._serialized_end=2816
+  _SNAPSHOTCHUNK._serialized_start=2818
+  _SNAPSHOTCHUNK._serialized_end=2915
+  _SNAPSHOTHEAD._serialized_start=2918
+  _SNAPSHOTHEAD._serialized_end=3065
+  _MAINTENANCE._serialized_start=3068
+  _MAINTENANCE._serialized_end=3482
 # @@protoc_insertion_point(module_scope)

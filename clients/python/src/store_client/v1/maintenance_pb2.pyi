@@ -50,6 +50,8 @@ class StatusResponse(google.protobuf.message.Message):
     MEMBERS_BEING_REPLACED_FIELD_NUMBER: builtins.int
     COMMIT_FIELD_NUMBER: builtins.int
     FEATURE_LEVEL_FIELD_NUMBER: builtins.int
+    HISTORY_FIELD_NUMBER: builtins.int
+    PARENT_HISTORY_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     name: builtins.str
@@ -90,6 +92,10 @@ class StatusResponse(google.protobuf.message.Message):
     @property
     def feature_level(self) -> global___FeatureLevelStatus:
         """Not set before version 0.3.0."""
+    history: builtins.str
+    """The cluster's history, as `store backup list` names it. Empty before version 0.4.0, and in ClusterStatus."""
+    parent_history: builtins.str
+    """The history from whose continuous backup the cluster was restored; empty if none is recorded."""
     def __init__(
         self,
         *,
@@ -110,9 +116,11 @@ class StatusResponse(google.protobuf.message.Message):
         members_being_replaced: collections.abc.Iterable[builtins.str] | None = ...,
         commit: builtins.str = ...,
         feature_level: global___FeatureLevelStatus | None = ...,
+        history: builtins.str = ...,
+        parent_history: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["feature_level", b"feature_level", "header", b"header", "log", b"log", "storage", b"storage", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "feature_level", b"feature_level", "group_id", b"group_id", "header", b"header", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "version", b"version", "watches", b"watches"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "feature_level", b"feature_level", "group_id", b"group_id", "header", b"header", "history", b"history", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "parent_history", b"parent_history", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "version", b"version", "watches", b"watches"]) -> None: ...
 
 global___StatusResponse = StatusResponse
 
@@ -188,6 +196,7 @@ class DiagnoseResponse(google.protobuf.message.Message):
     ACCESS_MODE_FIELD_NUMBER: builtins.int
     STORED_DATA_CHECKED_FIELD_NUMBER: builtins.int
     THREADS_FIELD_NUMBER: builtins.int
+    BACKUP_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     now_ms: builtins.int
@@ -211,6 +220,9 @@ class DiagnoseResponse(google.protobuf.message.Message):
     @property
     def threads(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
         """The name, state and top 30 stack frames of up to 300 threads."""
+    @property
+    def backup(self) -> global___BackupReport:
+        """Not set if the member has no continuous backup, and before version 0.4.0."""
     def __init__(
         self,
         *,
@@ -224,11 +236,110 @@ class DiagnoseResponse(google.protobuf.message.Message):
         access_mode: store_client.v1.access_pb2.AccessMode.ValueType = ...,
         stored_data_checked: builtins.bool = ...,
         threads: collections.abc.Iterable[builtins.str] | None = ...,
+        backup: global___BackupReport | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["access_mode", b"access_mode", "header", b"header", "machine_memory_bytes", b"machine_memory_bytes", "max_heap_bytes", b"max_heap_bytes", "now_ms", b"now_ms", "platform", b"platform", "settings", b"settings", "stored_data_checked", b"stored_data_checked", "sync_counts", b"sync_counts", "threads", b"threads"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["backup", b"backup", "header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["access_mode", b"access_mode", "backup", b"backup", "header", b"header", "machine_memory_bytes", b"machine_memory_bytes", "max_heap_bytes", b"max_heap_bytes", "now_ms", b"now_ms", "platform", b"platform", "settings", b"settings", "stored_data_checked", b"stored_data_checked", "sync_counts", b"sync_counts", "threads", b"threads"]) -> None: ...
 
 global___DiagnoseResponse = DiagnoseResponse
+
+@typing_extensions.final
+class BackupReport(google.protobuf.message.Message):
+    """What a member has checked of the continuous backup. Times are in ms since 1970, and 0 if there was no such check.
+    Current failures are in the member's status.
+    """
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    TARGET_CHECKED_MS_FIELD_NUMBER: builtins.int
+    RESTORABLE_MS_FIELD_NUMBER: builtins.int
+    RESTORABLE_REVISION_FIELD_NUMBER: builtins.int
+    LATEST_CHECKED_MS_FIELD_NUMBER: builtins.int
+    ALL_CHECKED_MS_FIELD_NUMBER: builtins.int
+    CHECKED_OBJECTS_FIELD_NUMBER: builtins.int
+    CHECKED_BYTES_FIELD_NUMBER: builtins.int
+    GAPS_FIELD_NUMBER: builtins.int
+    LAST_DAMAGE_FIELD_NUMBER: builtins.int
+    target_checked_ms: builtins.int
+    """When this follower last read the leader's newest object with the same keys, and could write beside it."""
+    restorable_ms: builtins.int
+    """The latest moment that can be restored. Only the leader sets this field and the following ones."""
+    restorable_revision: builtins.int
+    latest_checked_ms: builtins.int
+    """When the leader last finished reading the objects that a restore of the latest moment needs."""
+    all_checked_ms: builtins.int
+    """When it last finished reading all objects that the retention keeps, and their number and size."""
+    checked_objects: builtins.int
+    checked_bytes: builtins.int
+    @property
+    def gaps(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The revisions within the retention that cannot be restored, as text."""
+    last_damage: builtins.str
+    """The last damaged or missing object that the leader knows of."""
+    def __init__(
+        self,
+        *,
+        target_checked_ms: builtins.int = ...,
+        restorable_ms: builtins.int = ...,
+        restorable_revision: builtins.int = ...,
+        latest_checked_ms: builtins.int = ...,
+        all_checked_ms: builtins.int = ...,
+        checked_objects: builtins.int = ...,
+        checked_bytes: builtins.int = ...,
+        gaps: collections.abc.Iterable[builtins.str] | None = ...,
+        last_damage: builtins.str = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["all_checked_ms", b"all_checked_ms", "checked_bytes", b"checked_bytes", "checked_objects", b"checked_objects", "gaps", b"gaps", "last_damage", b"last_damage", "latest_checked_ms", b"latest_checked_ms", "restorable_ms", b"restorable_ms", "restorable_revision", b"restorable_revision", "target_checked_ms", b"target_checked_ms"]) -> None: ...
+
+global___BackupReport = BackupReport
+
+@typing_extensions.final
+class BackupNowRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    ACCEPT_GAPS_FIELD_NUMBER: builtins.int
+    accept_gaps: builtins.bool
+    """Also stops reporting the gaps that the backup has now."""
+    def __init__(
+        self,
+        *,
+        accept_gaps: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["accept_gaps", b"accept_gaps"]) -> None: ...
+
+global___BackupNowRequest = BackupNowRequest
+
+@typing_extensions.final
+class BackupNowResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    HISTORY_FIELD_NUMBER: builtins.int
+    REVISION_FIELD_NUMBER: builtins.int
+    SIZE_BYTES_FIELD_NUMBER: builtins.int
+    GAPS_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    history: builtins.str
+    revision: builtins.int
+    """The revision of the snapshot."""
+    size_bytes: builtins.int
+    @property
+    def gaps(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """As in BackupReport."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        history: builtins.str = ...,
+        revision: builtins.int = ...,
+        size_bytes: builtins.int = ...,
+        gaps: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["gaps", b"gaps", "header", b"header", "history", b"history", "revision", b"revision", "size_bytes", b"size_bytes"]) -> None: ...
+
+global___BackupNowResponse = BackupNowResponse
 
 @typing_extensions.final
 class ClusterStatusRequest(google.protobuf.message.Message):

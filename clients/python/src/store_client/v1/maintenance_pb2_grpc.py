@@ -39,6 +39,11 @@ class MaintenanceStub(object):
                 request_serializer=store_dot_v1_dot_maintenance__pb2.SnapshotRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_maintenance__pb2.SnapshotChunk.FromString,
                 )
+        self.BackupNow = channel.unary_unary(
+                '/store.v1.Maintenance/BackupNow',
+                request_serializer=store_dot_v1_dot_maintenance__pb2.BackupNowRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_maintenance__pb2.BackupNowResponse.FromString,
+                )
 
 
 class MaintenanceServicer(object):
@@ -81,6 +86,14 @@ class MaintenanceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def BackupNow(self, request, context):
+        """Makes the leader save a snapshot to the continuous backup, and responds when the leader has read it back. It needs
+        MANAGE on CLUSTER.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_MaintenanceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -108,6 +121,11 @@ def add_MaintenanceServicer_to_server(servicer, server):
                     servicer.Snapshot,
                     request_deserializer=store_dot_v1_dot_maintenance__pb2.SnapshotRequest.FromString,
                     response_serializer=store_dot_v1_dot_maintenance__pb2.SnapshotChunk.SerializeToString,
+            ),
+            'BackupNow': grpc.unary_unary_rpc_method_handler(
+                    servicer.BackupNow,
+                    request_deserializer=store_dot_v1_dot_maintenance__pb2.BackupNowRequest.FromString,
+                    response_serializer=store_dot_v1_dot_maintenance__pb2.BackupNowResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -201,5 +219,22 @@ class Maintenance(object):
         return grpc.experimental.unary_stream(request, target, '/store.v1.Maintenance/Snapshot',
             store_dot_v1_dot_maintenance__pb2.SnapshotRequest.SerializeToString,
             store_dot_v1_dot_maintenance__pb2.SnapshotChunk.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def BackupNow(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Maintenance/BackupNow',
+            store_dot_v1_dot_maintenance__pb2.BackupNowRequest.SerializeToString,
+            store_dot_v1_dot_maintenance__pb2.BackupNowResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -38,6 +38,13 @@ class MaintenanceStub:
         store_client.v1.maintenance_pb2.SnapshotChunk,
     ]
     """Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it."""
+    BackupNow: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.maintenance_pb2.BackupNowRequest,
+        store_client.v1.maintenance_pb2.BackupNowResponse,
+    ]
+    """Makes the leader save a snapshot to the continuous backup, and responds when the leader has read it back. It needs
+    MANAGE on CLUSTER.
+    """
 
 class MaintenanceServicer(metaclass=abc.ABCMeta):
     @abc.abstractmethod
@@ -79,5 +86,14 @@ class MaintenanceServicer(metaclass=abc.ABCMeta):
         context: grpc.ServicerContext,
     ) -> collections.abc.Iterator[store_client.v1.maintenance_pb2.SnapshotChunk]:
         """Streams a consistent snapshot of the member's state. `store snapshot restore` creates a new cluster from it."""
+    @abc.abstractmethod
+    def BackupNow(
+        self,
+        request: store_client.v1.maintenance_pb2.BackupNowRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.maintenance_pb2.BackupNowResponse:
+        """Makes the leader save a snapshot to the continuous backup, and responds when the leader has read it back. It needs
+        MANAGE on CLUSTER.
+        """
 
 def add_MaintenanceServicer_to_server(servicer: MaintenanceServicer, server: grpc.Server) -> None: ...

@@ -55,6 +55,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.ReviewGrpc.getServiceDescriptor(),
             dev.store.api.v1.SubscriptionsGrpc.getServiceDescriptor(),
             dev.store.api.v1.ZnodesGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.BackupPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.KeyringPeerGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),

@@ -279,7 +279,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     private static boolean isFinalResult(ErrorCode code) {
         // No default branch, so that a new error code is a compile error here.
         return switch (code) {
-            case APPROVAL_REQUIRED, REQUEST_NOT_FOUND, REQUEST_CLOSED -> true;
+            case APPROVAL_REQUIRED, REQUEST_NOT_FOUND, REQUEST_CLOSED, BACKUP_FAILED -> true;
             case INVALID_ARGUMENT,
                     DUPLICATE_KEY,
                     TOO_LARGE,

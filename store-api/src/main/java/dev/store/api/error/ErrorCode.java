@@ -144,7 +144,9 @@ public enum ErrorCode {
     /** There is no such change request, or the caller may not read its entries. */
     REQUEST_NOT_FOUND(Status.Code.NOT_FOUND, false, Outcome.DEFINITE),
     /** The change request has already been approved, rejected or withdrawn. */
-    REQUEST_CLOSED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
+    REQUEST_CLOSED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
+    /** The leader has no continuous backup, or could not save and verify a snapshot in it. */
+    BACKUP_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
 
     /** Whether an error guarantees that nothing was changed. */
     public enum Outcome {

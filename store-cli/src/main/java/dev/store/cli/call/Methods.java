@@ -3,6 +3,8 @@ package dev.store.cli.call;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.store.api.v1.AddLearnerRequest;
+import dev.store.api.v1.BackupNowRequest;
+import dev.store.api.v1.BackupNowResponse;
 import dev.store.api.v1.CheckImportRequest;
 import dev.store.api.v1.CheckImportResponse;
 import dev.store.api.v1.CompactRequest;
@@ -153,6 +155,10 @@ public final class Methods {
 
     public static Method<DiagnoseRequest, DiagnoseResponse> diagnose() {
         return read("/store.v1.Maintenance/Diagnose", DiagnoseResponse.parser());
+    }
+
+    public static Method<BackupNowRequest, BackupNowResponse> backupNow() {
+        return nonIdempotentWrite("/store.v1.Maintenance/BackupNow", BackupNowResponse.parser());
     }
 
     public static Method<HashRequest, HashResponse> hash() {

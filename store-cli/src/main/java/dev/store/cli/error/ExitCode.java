@@ -96,7 +96,7 @@ public final class ExitCode {
                     PLACEHOLDER_UNRESOLVED -> CONFLICT;
             case USER_EXISTS, ROLE_EXISTS, TOKEN_EXISTS -> CONFLICT;
             case UNAUTHENTICATED, PERMISSION_DENIED, APPROVAL_REQUIRED -> DENIED;
-            case UNIMPLEMENTED, INTERNAL -> FAILED;
+            case UNIMPLEMENTED, INTERNAL, BACKUP_FAILED -> FAILED;
         };
     }
 }

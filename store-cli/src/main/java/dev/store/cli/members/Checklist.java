@@ -58,7 +58,7 @@ final class Checklist {
         withDetails(DISK).forEach(this::disk);
         clocks();
         security();
-        backups();
+        new BackupChecks(cluster, report).run(withSettings(BACKUPS));
         memory();
         settings();
         upgrade();
@@ -212,34 +212,6 @@ final class Checklist {
                     ACCESS,
                     "access control is not enforced",
                     "Create users and roles, and run `store access mode enforce`.");
-        }
-    }
-
-    private void backups() {
-        for (MemberProbe probe : cluster.probes()) {
-            if (probe.status().getRole() == MemberRole.MEMBER_ROLE_LEADER
-                    && !probe.status().hasFeatureLevel()) {
-                report.warn(
-                        BACKUPS,
-                        "the leader's version saves no continuous backup",
-                        "Upgrade it, or run `store member transfer-leader`. Until then, use store-backup.timer.",
-                        probe.name());
-            }
-        }
-        for (MemberProbe probe : withSettings(BACKUPS)) {
-            if (probe.isVoter() && probe.setting("backup.target").isEmpty()) {
-                report.warn(
-                        BACKUPS,
-                        "backup.target is not set",
-                        "Set it on all voters. This check cannot see a store-backup timer; if you rely on one, pass --skip backups.",
-                        probe.name());
-            }
-        }
-        if (cluster.probes().stream().noneMatch(probe -> probe.status().getRole() == MemberRole.MEMBER_ROLE_LEADER)) {
-            report.unchecked(
-                    BACKUPS,
-                    "only the leader knows the age of the last backup",
-                    "Run this again when a leader responds.");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.store.cli.members;
 import dev.store.cli.print.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,8 @@ final class DoctorReport {
     /** Each finding with the members that it applies to. */
     private final Map<Finding, Set<String>> findings = new LinkedHashMap<>();
 
+    private final Map<DoctorCheck, List<String>> evidence = new EnumMap<>(DoctorCheck.class);
+
     DoctorReport(List<DoctorCheck> skipped) {
         this.skipped = skipped;
     }
@@ -51,6 +54,13 @@ final class DoctorReport {
 
     void unchecked(DoctorCheck check, String reason, String advice, String... members) {
         add(check, Result.UNCHECKED, "not checked: " + reason, advice, members);
+    }
+
+    /** Says what was checked, and when. It is not a finding. */
+    void checked(DoctorCheck check, String text) {
+        if (!skipped.contains(check)) {
+            evidence.computeIfAbsent(check, first -> new ArrayList<>()).add(text);
+        }
     }
 
     boolean passed() {
@@ -81,6 +91,7 @@ final class DoctorReport {
                 lines.add("  " + (members.isEmpty() ? "" : String.join(", ", members) + ": ") + finding.message);
                 lines.add("    " + finding.advice);
             });
+            evidence.getOrDefault(check, List.of()).forEach(text -> lines.add("  " + text));
         }
         return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
     }
@@ -102,6 +113,8 @@ final class DoctorReport {
                 members.forEach(json::element);
                 json.endArray().endObject();
             });
+            json.endArray().array("checked");
+            evidence.getOrDefault(check, List.of()).stream().map(filter).forEach(json::element);
             json.endArray().endObject();
         }
         return json.endArray();

@@ -5,16 +5,17 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The {@code store backup} command group: list or restore the continuous backup. */
+/** The {@code store backup} command group: list, check or restore the continuous backup. */
 @Command(
         name = "backup",
-        header = "List the continuous backup, or restore any moment from it.",
+        header = "List or verify the continuous backup, or restore any moment from it.",
         description = "The cluster saves the backup by itself if its nodes have the setting backup.target.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
             "Examples:",
             "  store backup list --config store.yaml",
+            "  store backup verify --config store.yaml",
             "  store backup restore --config store.yaml --at 2026-05-04T09:30:00Z"
         })
 public final class BackupCommands extends GroupCommand {
@@ -27,6 +28,8 @@ public final class BackupCommands extends GroupCommand {
     public static CommandLine tree(Context context) {
         return new CommandLine(new BackupCommands(context))
                 .addSubcommand(new BackupList(context))
+                .addSubcommand(new BackupVerify(context))
+                .addSubcommand(new BackupNow(context))
                 .addSubcommand(new BackupRestore(context));
     }
 }

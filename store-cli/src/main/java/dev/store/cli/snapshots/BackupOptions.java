@@ -3,6 +3,7 @@ package dev.store.cli.snapshots;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -47,7 +48,8 @@ final class BackupOptions {
                     tool.file("request"),
                     damage -> new LocalFailure("BACKUP_DAMAGED", damage, "Nothing was changed.", ExitCode.NO));
         } finally {
-            tool.warnings().forEach(warning -> context.err().println("store: warning: " + warning));
+            tool.warnings()
+                    .forEach(warning -> context.err().println("store: warning: " + Text.escapeControls(warning)));
         }
     }
 }

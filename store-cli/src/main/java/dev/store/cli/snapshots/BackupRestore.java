@@ -1,6 +1,9 @@
 package dev.store.cli.snapshots;
 
+import dev.store.api.v1.StatusRequest;
+import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -8,7 +11,6 @@ import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,13 +42,13 @@ final class BackupRestore extends CallCommand {
     String at = "";
 
     @Option(
-            names = "--from",
-            paramLabel = "HISTORY",
-            order = 4,
-            description =
-                    "Cluster name or history, as `store backup list` shows it. Default: the setting cluster.name.")
-    @Nullable
-    String from;
+            names = "--drill",
+            order = 41,
+            description = "Mark the data directory as a copy, whose node uploads no backup.")
+    boolean drill;
+
+    @Mixin
+    final HistoryOptions history = new HistoryOptions();
 
     @Mixin
     final BackupOptions backup = new BackupOptions();
@@ -61,11 +63,23 @@ final class BackupRestore extends CallCommand {
     @Override
     protected int execute() throws IOException {
         if (cluster.hasNamespaceOption() || part.hasSelection()) {
+            if (drill) {
+                throw new IllegalArgumentException(
+                        "--drill applies to a data directory (expected: no selection; --dry-run tries a partial restore)");
+            }
             return super.execute();
         }
         part.requireUnused();
         try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context))) {
-            backup.run(context, tool, "restore", request());
+            Properties request = history.request(at);
+            if (drill) {
+                request.setProperty("drill", "");
+            }
+            backup.run(context, tool, "restore", request);
+            requireComplete(
+                    tool,
+                    "The rest of " + title(tool) + " is restored into " + tool.result("data")
+                            + ". The node serves the secrets once its file has that key.");
             if (json()) {
                 context.println(fields(tool)
                         .field("member", tool.result("member"))
@@ -80,8 +94,8 @@ final class BackupRestore extends CallCommand {
             context.println(
                     others.isEmpty()
                             ? "cluster.members names no other node, so this one starts as a single-node cluster."
-                            : "Use --at '" + at + "' --from " + tool.result("history") + " on " + others
-                                    + ". Then start the nodes.");
+                            : "Use --at '" + at + "' --from " + tool.result("history") + (drill ? " --drill" : "")
+                                    + " on " + others + ". Then start the nodes.");
             context.println("Users, roles and tokens are those of that moment. Tokens revoked since then work again.");
         }
         return ExitCode.OK;
@@ -90,14 +104,19 @@ final class BackupRestore extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         long clusterId = part.probe(this, client);
+        StatusResponse status = client.unary(Methods.status(), StatusRequest.getDefaultInstance());
+        Properties request = history.request(at);
+        request.setProperty("history", status.getHistory());
+        request.setProperty("parent", status.getParentHistory());
         // The member may close a connection that is idle while the backup is read.
         client.close();
         try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context));
                 BlockingClient writer = blockingClient()) {
-            backup.run(context, tool, "export", part.select(request(), namespace()));
+            backup.run(context, tool, "export", part.select(request, namespace()));
             // With --from and another name, the user has asked for the data of another cluster.
-            boolean own = !Boolean.parseBoolean(tool.result("foreign"));
-            if (own && !tool.result("cluster").equals(Long.toString(clusterId))) {
+            boolean own = Boolean.parseBoolean(tool.result("own"));
+            boolean foreign = Boolean.parseBoolean(tool.result("foreign"));
+            if (!own && !foreign && !tool.result("cluster").equals(Long.toString(clusterId))) {
                 throw new LocalFailure(
                         "BACKUP_OTHER_CLUSTER",
                         "the backup " + tool.result("history") + " is from another cluster than the one at "
@@ -105,20 +124,23 @@ final class BackupRestore extends CallCommand {
                         "Nothing was changed. Check the context and --endpoints, or pass --from and --set cluster.name=TARGET.",
                         ExitCode.CONFLICT);
             }
+            if (!own && !tool.result("history").equals(status.getHistory())) {
+                context.err()
+                        .println("store: warning: " + tool.result("history") + " is not the history of the cluster at "
+                                + client.endpoint());
+            }
             return part.run(this, writer, tool, title(tool), fields(tool));
         }
     }
 
-    private Properties request() {
-        Properties request = new Properties();
-        request.setProperty("at", at);
-        if (from != null) {
-            request.setProperty("from", from);
+    /** Fails if the rebuilt state has secrets that cannot be decrypted. */
+    static void requireComplete(SnapshotToolRun tool, String hint) {
+        if (!tool.result("incomplete").isEmpty()) {
+            throw LocalFailure.restoreIncomplete(tool.result("incomplete").strip(), hint);
         }
-        return request;
     }
 
-    private static String title(SnapshotToolRun tool) {
+    static String title(SnapshotToolRun tool) {
         long timeMs = Long.parseLong(tool.result("time"));
         return "revision " + tool.revision() + (timeMs == 0 ? "" : " (" + BackupList.time(timeMs) + ")") + " of "
                 + tool.result("history");

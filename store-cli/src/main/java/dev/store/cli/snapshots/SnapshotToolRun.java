@@ -4,6 +4,7 @@ import dev.store.api.internal.Sha256;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,12 +17,15 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the server's {@code SnapshotTool}, in a private scratch directory that is deleted afterwards, also on Ctrl-C. */
 final class SnapshotToolRun implements Closeable {
+    private static final long PROGRESS_SECONDS = 3;
+
     private final Context context;
     private final Path scratch;
     private final Properties result = new Properties();
@@ -69,7 +73,13 @@ final class SnapshotToolRun implements Closeable {
                 .redirectOutput(output.toFile())
                 .start();
         process = started;
-        int code = started.onExit().join().exitValue();
+        while (!started.onExit()
+                .thenApply(exited -> true)
+                .completeOnTimeout(false, PROGRESS_SECONDS, TimeUnit.SECONDS)
+                .join()) {
+            showProgress();
+        }
+        int code = started.exitValue();
         if (code != 0) {
             try (InputStream in = Files.newInputStream(output)) {
                 throw new IOException("the process that reads the state exited with " + code + ": "
@@ -98,10 +108,19 @@ final class SnapshotToolRun implements Closeable {
                         ExitCode.CONFLICT);
             case "BACKUP_DAMAGED", "BACKUP_NOT_FOUND" ->
                 throw new LocalFailure(result("error"), message, "Nothing was changed.", ExitCode.NO);
-            case "BACKUP_AMBIGUOUS", "BACKUP_TOO_NEW", "BACKUP_WRONG_KEY" ->
+            case "BACKUP_AMBIGUOUS", "BACKUP_OTHER_CLUSTER", "BACKUP_TOO_NEW", "BACKUP_WRONG_KEY" ->
                 throw new LocalFailure(result("error"), message, "Nothing was changed.", ExitCode.CONFLICT);
             // An IOException that mentions a broken pipe would count as success.
             default -> throw new LocalFailure("LOCAL_FAILURE", message, "", ExitCode.FAILED);
+        }
+    }
+
+    /** The tool replaces the one line of this file, so the line can be incomplete. */
+    private void showProgress() throws IOException {
+        Path file = file("progress");
+        String line = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        if (line.endsWith("\n")) {
+            context.err().println("store: " + Text.escapeControls(line.strip()));
         }
     }
 

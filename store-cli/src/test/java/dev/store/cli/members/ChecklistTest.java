@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.BackupReport;
 import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.Member;
@@ -41,6 +42,10 @@ class ChecklistTest {
                 .setMaxHeapBytes(1L << 30)
                 .setMachineMemoryBytes(2L << 30)
                 .setAccessMode(AccessMode.ACCESS_MODE_ENFORCE)
+                .setBackup(BackupReport.newBuilder()
+                        .setTargetCheckedMs(1)
+                        .setRestorableMs(1)
+                        .setLatestCheckedMs(1))
                 .setStoredDataChecked(true);
     }
 
@@ -133,6 +138,18 @@ class ChecklistTest {
         status.setRole(MemberRole.MEMBER_ROLE_LEADER).clearFeatureLevel();
 
         assertThat(check()).contains("n1: the leader's version saves no continuous backup");
+    }
+
+    @Test
+    void aBackupIsOkOnlyWithRecentChecks() {
+        assertThat(check()).contains("backups: ok\n  n1: reached the leader's target with the same keys at 1970");
+        details.setNowMs(200_000);
+        assertThat(check()).contains("backups: unchecked", "has not compared");
+        status.setRole(MemberRole.MEMBER_ROLE_LEADER);
+        details.getBackupBuilder().addGaps("revisions 1 to 2");
+        assertThat(check()).contains("backups: warning", "n1: revisions 1 to 2", "no recent moment");
+        details.getBackupBuilder().setRestorableMs(200_000).clearLatestCheckedMs();
+        assertThat(check()).contains("still rereading");
     }
 
     @Test

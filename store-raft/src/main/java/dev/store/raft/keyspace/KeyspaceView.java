@@ -5,6 +5,8 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -31,6 +33,22 @@ public interface KeyspaceView extends AutoCloseable {
 
     /** Evaluates a transaction that has no put or delete. */
     TxnResult readOnlyTxn(String namespace, Txn txn);
+
+    /** The namespaces that have a key or a record, in key order. */
+    default List<String> namespaces() {
+        List<String> namespaces = new ArrayList<>();
+        ByteString start = ByteString.EMPTY;
+        while (true) {
+            try (KeyCursor cursor = scan(new KeyRange(start, ByteString.copyFrom(new byte[] {(byte) 0xff})), 0)) {
+                if (!cursor.next()) {
+                    return namespaces;
+                }
+                String namespace = ScopedKey.namespace(cursor.scopedKey());
+                namespaces.add(namespace);
+                start = KeyRange.successor(Scope.records(namespace).prefix());
+            }
+        }
+    }
 
     /** Reads records of a range of scoped keys in ascending order at a revision (0 for the view's own). */
     KeyCursor scan(KeyRange range, long revision);

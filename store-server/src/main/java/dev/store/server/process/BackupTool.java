@@ -10,7 +10,10 @@ import dev.store.server.service.backup.BackupException;
 import dev.store.server.service.backup.Backups;
 import dev.store.server.service.backup.Failures;
 import dev.store.server.service.backup.Moment;
+import dev.store.server.service.backup.PositionFile;
+import dev.store.server.service.backup.Progress;
 import dev.store.server.service.backup.Replay;
+import dev.store.server.service.configuration.secret.OfflineSecrets;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
 import dev.store.server.settings.SettingsLoader;
@@ -20,26 +23,35 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
 /**
- * The actions of {@link SnapshotTool} for {@code store backup}: {@code list}, {@code restore} into a data directory, and {@code export}
+ * The actions of {@link SnapshotTool} for {@code store backup}: {@code list}, {@code verify}, {@code restore} into a data directory, and {@code export}
  * for a partial restore. The request and the result are properties, in which a list has one item per line.
  */
-final class BackupTool {
+final class BackupTool implements Progress {
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
     private final Properties request = new Properties();
     private final Properties result;
+    private final Path scratch;
     private final ServerSettings settings;
+
+    /** Whether the settings are all those of a node, and not only a few from the command line. */
+    private final boolean hasSettingsFile;
 
     /** False if {@code cluster.name} is only the default, which says nothing about the cluster that the user means. */
     private final boolean clusterNamed;
 
+    private long progressAtNanos = System.nanoTime();
+
     static void run(Path requestFile, Path scratch, Properties result) {
         try {
-            new BackupTool(requestFile, result).dispatch(scratch);
+            new BackupTool(requestFile, scratch, result).dispatch();
         } catch (BackupException e) {
             fail(result, e.kind().name(), Failures.describe(e));
         } catch (ReplicaException e) {
@@ -63,7 +75,7 @@ final class BackupTool {
         result.setProperty("message", message);
     }
 
-    private BackupTool(Path requestFile, Properties result) throws IOException {
+    private BackupTool(Path requestFile, Path scratch, Properties result) throws IOException {
         try (InputStream in = Files.newInputStream(requestFile)) {
             request.load(in);
         }
@@ -72,17 +84,20 @@ final class BackupTool {
         this.settings = SettingsLoader.load(
                         new SettingsSources(arguments.fileOr(environment), environment, arguments.flags()))
                 .settings();
-        this.clusterNamed = arguments.fileOr(environment) != null
+        this.scratch = scratch;
+        this.hasSettingsFile = arguments.fileOr(environment) != null;
+        this.clusterNamed = hasSettingsFile
                 || arguments.flags().containsKey("cluster.name")
                 || environment.containsKey("STORE_CLUSTER_NAME");
         this.result = result;
     }
 
-    private void dispatch(Path scratch) throws IOException {
+    private void dispatch() throws IOException {
         switch (request.getProperty("action", "")) {
-            case "list" -> new Backups(settings.backup()).list(this::warn).forEach(this::addWindow);
+            case "list" -> backups().list().forEach(this::addWindow);
+            case "verify" -> verify();
             case "restore" -> restore();
-            case "export" -> export(scratch);
+            case "export" -> export();
             default -> throw new IllegalArgumentException("unknown action");
         }
     }
@@ -91,13 +106,53 @@ final class BackupTool {
         add(
                 "windows",
                 window.history() + " " + window.fromMs() + " " + window.toMs() + " " + window.fromRevision() + " "
-                        + window.toRevision() + " " + window.snapshots() + " " + window.bytes());
+                        + window.toRevision() + " " + window.snapshots() + " " + window.bytes() + " "
+                        + window.parent().replaceAll("[^\\w./-]", "?"));
     }
 
-    private Replay find() throws IOException {
-        Moment moment = Moment.parse(request.getProperty("at", ""));
-        return new Backups(settings.backup())
-                .find(request.getProperty("from", settings.cluster().name()), moment);
+    private Backups backups() {
+        return Backups.open(settings.backup(), request.containsKey("allow-unencrypted"), this);
+    }
+
+    private Moment moment() {
+        return Moment.parse(request.getProperty("at", ""));
+    }
+
+    private String from() {
+        return request.getProperty("from", settings.cluster().name());
+    }
+
+    /** A name alone never selects the history of another cluster that has the running one's name. */
+    private Replay findForRunningCluster() throws IOException {
+        String running = request.getProperty("history", "");
+        String name = running.isEmpty() ? settings.cluster().name() : running.split("/", 2)[0];
+        if (!from().equals(name) && !from().equals(name + "/")) {
+            return backups().find(from(), moment());
+        }
+        result.setProperty("own", "true");
+        return backups().findOwn(running, request.getProperty("parent", ""), from(), moment());
+    }
+
+    private void verify() throws IOException {
+        Replay replay = backups().verify(from(), moment(), verification -> {
+            result.setProperty("objects", Long.toString(verification.objects()));
+            result.setProperty("bytes", Long.toString(verification.bytes()));
+            verification.windows().forEach(this::addWindow);
+            verification.problems().forEach(problem -> add("problems", problem));
+        });
+        try (Keyspace state = rebuild(replay, scratch)) {
+            checkSecrets(state, true);
+        }
+    }
+
+    /** @param required false if the node may have a master key that this command was not given */
+    private void checkSecrets(Keyspace state, boolean required) throws IOException {
+        try (KeyspaceView view = state.view()) {
+            OfflineSecrets.Check secrets =
+                    new OfflineSecrets(view, settings.secrets().keyFile()).check();
+            result.setProperty("secrets", Long.toString(secrets.decrypted()));
+            secrets.problem().ifPresent(problem -> add(required ? "incomplete" : "warnings", problem));
+        }
     }
 
     private void restore() throws IOException {
@@ -106,14 +161,21 @@ final class BackupTool {
                     "cluster.join: true (expected: false, and the same cluster.members on all voters;"
                             + " or start this node empty, and add it to the restored cluster)");
         }
-        Replay replay = find();
+        Replay replay = backups().find(from(), moment());
+        boolean drill = request.containsKey("drill");
+        boolean mayRun = replay.isRecent();
         Path data = settings.node().data();
         try (StateRestore directory = new StateRestore(data)) {
-            directory.install(
-                    rebuild(replay, directory.scratch()),
-                    settings.node().name(),
-                    settings.cluster().id(),
-                    Clock.systemUTC());
+            Keyspace state = rebuild(replay, directory.scratch());
+            checkSecrets(
+                    state,
+                    drill || hasSettingsFile || settings.secrets().keyFile().isPresent());
+            PositionFile.restored(data, result.getProperty("history"), drill);
+            directory.install(state, settings.node().name(), settings.cluster().id(), Clock.systemUTC());
+        }
+        if (mayRun && !drill) {
+            warn(
+                    "the cluster saved changes a moment ago. If it keeps running, this is a drill: restore with --drill, or the copy uploads a second history to the same target");
         }
         PrivateDirectory.exposure(data).ifPresent(this::warn);
         result.setProperty("data", data.toAbsolutePath().normalize().toString());
@@ -123,8 +185,8 @@ final class BackupTool {
                 .forEach(member -> add("others", member.name()));
     }
 
-    private void export(Path scratch) throws IOException {
-        try (Keyspace state = rebuild(find(), scratch);
+    private void export() throws IOException {
+        try (Keyspace state = rebuild(findForRunningCluster(), scratch);
                 KeyspaceView view = state.view()) {
             NamespaceExport export = new NamespaceExport(
                     view, Scope.user(request.getProperty("namespace", "")).namespace(), scratch);
@@ -132,8 +194,8 @@ final class BackupTool {
         }
     }
 
-    private Keyspace rebuild(Replay replay, Path scratch) throws IOException {
-        Replay.Rebuilt rebuilt = replay.run(scratch, this::warn);
+    private Keyspace rebuild(Replay replay, Path directory) throws IOException {
+        Replay.Rebuilt rebuilt = replay.run(directory);
         result.setProperty("history", rebuilt.history());
         boolean foreign =
                 clusterNamed && !rebuilt.history().startsWith(settings.cluster().name() + "/");
@@ -148,7 +210,21 @@ final class BackupTool {
         return request.getProperty(name, "").lines().toList();
     }
 
-    private void warn(String warning) {
+    /** The command line shows the file {@code progress} while it waits. */
+    @Override
+    public void working(String state) {
+        if (System.nanoTime() - progressAtNanos >= 0) {
+            progressAtNanos = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+            try {
+                Files.writeString(scratch.resolve("progress"), state + "\n");
+            } catch (IOException e) {
+                // The work goes on without it.
+            }
+        }
+    }
+
+    @Override
+    public void warn(String warning) {
         add("warnings", warning);
     }
 

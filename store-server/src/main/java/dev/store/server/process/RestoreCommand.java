@@ -6,10 +6,12 @@ import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.service.configuration.secret.OfflineSecrets;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Implements {@code store snapshot restore FILE}, which creates the data directory of the first member of a new
@@ -88,7 +91,19 @@ public final class RestoreCommand {
             out.println("If no administrator can log in, start the member and run: store access recover "
                     + settings.node().data());
             PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
+            Optional<Path> keyFile = settings.secrets().keyFile();
+            Optional<String> locked = SnapshotRestore.inspect(
+                    settings.node().data(),
+                    restored,
+                    state -> new OfflineSecrets(state, keyFile).check().problem());
+            if (locked.isPresent() && keyFile.isPresent()) {
+                throw new StartFailure(ExitCode.RESTORE_INCOMPLETE, locked.get());
+            }
+            // The command usually gets only a few of the node's settings.
+            locked.ifPresent(warning -> out.println("warning: " + warning));
             return ExitCode.OK;
+        } catch (IOException e) {
+            throw new StartFailure(ExitCode.FAILED, "the restored secrets cannot be checked: " + e, e);
         } catch (ReplicaException e) {
             throw new StartFailure(ExitCode.DATA_REFUSED, String.valueOf(e.getMessage()), e);
         }

@@ -287,11 +287,15 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void submit(List<PendingBatch.Waiting> taken, Leadership.Term term) {
-        lastWallTimeMs = Math.max(Math.max(lastWallTimeMs, appliedWallTimeMs.getAsLong()), clock.millis());
+        long clockMs = clock.millis();
+        lastWallTimeMs = Math.max(Math.max(lastWallTimeMs, appliedWallTimeMs.getAsLong()), clockMs);
         LogBatch.Builder builder = LogBatch.newBuilder()
                 .setWallTimeMs(lastWallTimeMs)
                 .setLeaseTimeMs(leaseTimeMs.getAsLong())
                 .setLeaseTerm(term.number());
+        if (clockMs != lastWallTimeMs) {
+            builder.setClockMs(clockMs);
+        }
         beginning.accept(builder);
         taken.forEach(waiting -> builder.addCommands(waiting.command()));
         PendingBatch batch = new PendingBatch(builder.build(), taken, replies, this::finished);

@@ -4,10 +4,13 @@ import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
+import dev.store.raft.keyspace.Keyspace;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.storage.DamageException;
 import dev.store.raft.storage.StorageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -63,6 +66,26 @@ public final class SnapshotRestore {
             throw new ReplicaException("snapshot " + file + ": " + e.getMessage(), e);
         } catch (IOException | StorageException e) {
             throw new ReplicaException("snapshot " + file + ": cannot be restored to " + directory + ": " + e, e);
+        }
+    }
+
+    /** Reads a restored state. */
+    public interface Inspection<T> {
+        T of(KeyspaceView state) throws IOException;
+    }
+
+    /** Inspects the state in a data directory that was just restored. It opens a copy, because opening changes the files. */
+    public static <T> T inspect(Path dataDirectory, Restored restored, Inspection<T> inspection) throws IOException {
+        Path copy = Files.createDirectory(dataDirectory.resolve(DataDirectory.RESTORING));
+        try {
+            SnapshotFiles.copyState(snapshotDirectory(dataDirectory, restored.index()), copy);
+            try (Keyspace state = new RocksFormat(dataDirectory.resolve("native")).open(copy);
+                    KeyspaceView view = state.view()) {
+                return inspection.of(view);
+            }
+        } finally {
+            Directories.delete(copy);
+            Directories.syncOne(dataDirectory);
         }
     }
 

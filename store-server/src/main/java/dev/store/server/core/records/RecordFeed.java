@@ -5,11 +5,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.KeyEvent;
-import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.RevisionEvents;
-import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Command;
 import dev.store.raft.watch.WatchSource;
@@ -47,8 +45,6 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     private static final long MAX_WAITING_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    private static final KeyRange EVERYTHING =
-            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private final List<RecordView> views;
@@ -357,13 +353,7 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
         }
         try (KeyspaceView state = keyspace.view()) {
             views.forEach(RecordView::loading);
-            String namespace = firstNamespace(state, EVERYTHING);
-            while (namespace != null) {
-                new RecordLoader(state, namespace, viewsByKind).load();
-                namespace = firstNamespace(
-                        state,
-                        new KeyRange(KeyRange.successor(Scope.records(namespace).prefix()), EVERYTHING.end()));
-            }
+            state.namespaces().forEach(namespace -> new RecordLoader(state, namespace, viewsByKind).load());
             long revision = state.revision();
             views.forEach(view -> view.loaded(revision));
             reached = revision;
@@ -373,12 +363,6 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
                 reload = true;
             }
             Thread.sleep(RETRY.toMillis());
-        }
-    }
-
-    private static @Nullable String firstNamespace(KeyspaceView state, KeyRange range) {
-        try (KeyspaceView.KeyCursor cursor = state.scan(range, 0)) {
-            return cursor.next() ? ScopedKey.namespace(cursor.scopedKey()) : null;
         }
     }
 

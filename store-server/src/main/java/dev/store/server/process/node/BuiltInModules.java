@@ -56,9 +56,10 @@ public final class BuiltInModules {
                 new GatewayPublication(gateway, gateways, certificates, policies, services.known())));
         TrafficModule routing = new TrafficModule(traffic, policies, services.known());
         ImportModule imports = new ImportModule();
+        BackupModule backup = new BackupModule();
         List<ServerModule> modules = new ArrayList<>(List.of(
                 new KvModule(),
-                new MaintenanceModule(),
+                new MaintenanceModule(backup::control),
                 services,
                 config,
                 routing,
@@ -68,8 +69,8 @@ public final class BuiltInModules {
                 new AccessModule(),
                 new AuditModule(),
                 new QuotaModule(),
-                new BackupModule(),
                 imports,
+                backup,
                 new EventsModule()));
         for (Adapter adapter : Adapter.values()) {
             if (!adapters.isEnabled(adapter)) {

@@ -20,6 +20,8 @@ public enum ExitCode {
     DATA_REFUSED(5, "the data directory must not be used"),
     /** The data directory is not writable. */
     DATA_UNWRITABLE(6, "the data directory is read-only, full or owned by another user"),
+    /** A snapshot was restored, but its secrets cannot be decrypted. The command line has the same code. */
+    RESTORE_INCOMPLETE(9, "the restored secrets need another master key"),
     /** The node shut down because continuing could have lost or damaged data. */
     FATAL(70, "a fatal error; continuing would not have been safe"),
     /** The process was halted because the shutdown took longer than node.shutdown-timeout. */

@@ -10,6 +10,7 @@ public final class BackupException extends RuntimeException {
         BACKUP_DAMAGED,
         BACKUP_NOT_FOUND,
         BACKUP_AMBIGUOUS,
+        BACKUP_OTHER_CLUSTER,
         BACKUP_TOO_NEW,
         BACKUP_WRONG_KEY
     }

@@ -1,52 +1,45 @@
 package dev.store.server.service.backup;
 
+import dev.store.server.core.backup.BackupControl;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.settings.ServerSettings;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The server module for continuous backup. */
+/** The server module for continuous backup. It also runs without a target, because a partial restore asks any cluster for its history. */
 public final class BackupModule implements ServerModule {
 
-    private volatile @Nullable BackupStatus status;
-    private volatile @Nullable BackupJob job;
-
-    @Override
-    public boolean isEnabled(ServerSettings settings) {
-        return settings.backup().isEnabled();
-    }
+    private volatile @Nullable BackupService service;
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        BackupStatus opened = new BackupStatus(context.settings().backup());
-        BackupJob started = new BackupJob(context.replica(), context.settings(), opened);
-        status = opened;
-        job = started;
-        started.start();
+        BackupService opened = new BackupService(context);
+        ports.grpc().addInternal(opened);
+        service = opened;
+        opened.job().ifPresent(BackupJob::start);
+    }
+
+    /** Available once the module is open. */
+    public BackupControl control() {
+        return Objects.requireNonNull(service);
     }
 
     @Override
     public void measure(MetricsCollector metrics) {
-        BackupStatus open = status;
-        if (open != null) {
-            open.measure(metrics);
-        }
+        Optional.ofNullable(service).ifPresent(open -> open.measure(metrics));
     }
 
     @Override
     public List<String> problems() {
-        BackupStatus open = status;
-        return open == null ? List.of() : open.problems();
+        return Optional.ofNullable(service).map(BackupService::problems).orElse(List.of());
     }
 
     @Override
     public void close() {
-        BackupJob running = job;
-        if (running != null) {
-            running.stop();
-        }
+        Optional.ofNullable(service).flatMap(BackupService::job).ifPresent(BackupJob::stop);
     }
 }

@@ -1,154 +1,201 @@
 package dev.store.server.service.backup;
 
+import com.google.common.base.Throwables;
 import dev.store.api.text.PrintableText;
-import dev.store.raft.FoundingId;
 import dev.store.server.settings.BackupSettings;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Reads a backup target, which it never changes. It needs no cluster. */
 public final class Backups {
 
-    private static final int MAX_DIRECTORIES = 1_000;
-    private static final int SHOWN_WINDOWS = 10;
-
     private final String location;
     private final Target target;
     private final Envelope envelope;
+    private final BackupClock clock;
+    private final Progress progress;
+
+    /** Until the target has responded once, an address that cannot be reached is more likely a mistake than an outage. */
+    private boolean reached;
 
     /** One recovery window, for a listing. */
     public record Summary(
-            String history, long fromMs, long toMs, long fromRevision, long toRevision, int snapshots, long bytes) {}
+            String history,
+            long fromMs,
+            long toMs,
+            long fromRevision,
+            long toRevision,
+            int snapshots,
+            long bytes,
+            String parent) {}
 
-    public Backups(BackupSettings settings) {
+    /** Opens the target. With a key, objects without encryption are refused unless {@code allowUnencrypted} is set. */
+    public static Backups open(BackupSettings settings, boolean allowUnencrypted, Progress progress) {
         if (!settings.isEnabled()) {
             throw new IllegalArgumentException(
                     "backup.target: not set (expected: --config with the settings file of a node, or --set backup.target=TARGET)");
         }
-        this.location = settings.target();
-        this.target = Target.of(settings);
-        this.envelope = new Envelope(settings.keyFile());
+        return new Backups(
+                settings,
+                Target.of(settings),
+                new Envelope(settings.keyFile(), allowUnencrypted),
+                BackupClock.SYSTEM,
+                progress);
     }
 
-    /** Lists the recovery windows of all clusters, oldest first. It reads only the names of objects. */
-    public List<Summary> list(Consumer<String> warnings) throws IOException {
+    Backups(BackupSettings settings, Target target, Envelope envelope, BackupClock clock, Progress progress) {
+        this.location = settings.target();
+        this.envelope = envelope;
+        this.clock = clock;
+        this.progress = progress;
+        // A network file system retries by itself.
+        this.target = settings.isBucket() ? new RetryingTarget(target, clock, this::retrying) : target;
+    }
+
+    private void retrying(IOException failure) throws IOException {
+        if (!reached
+                && Throwables.getCausalChain(failure).stream()
+                        .anyMatch(
+                                cause -> cause instanceof ConnectException || cause instanceof UnknownHostException)) {
+            throw failure;
+        }
+        progress.working("retrying: " + Failures.describe(failure));
+    }
+
+    /** Lists the recovery windows of all clusters, oldest first. It reads only names and ledgers. */
+    public List<Summary> list() throws IOException {
         List<Summary> summaries = new ArrayList<>();
-        for (String cluster : directories("")) {
+        for (String cluster : clusters()) {
             try {
-                for (Archive archive : archives(cluster)) {
-                    Catalog catalog = archive.catalog();
-                    catalog.problems().forEach(problem -> warnings.accept(archive.history() + ": " + problem));
-                    catalog.windows().forEach(window -> summaries.add(summary(archive, catalog, window)));
+                for (Coverage history : load(Histories.of(target, cluster))) {
+                    history.problems()
+                            .forEach(problem -> progress.warn(
+                                    problem.startsWith(history.history())
+                                            ? problem
+                                            : history.history() + ": " + problem));
+                    summaries.addAll(summaries(history));
                 }
             } catch (AccessDeniedException e) {
-                warnings.accept(Failures.describe(e));
+                progress.warn(Failures.describe(e));
             }
         }
         summaries.sort(Comparator.comparingLong(Summary::fromMs));
         return summaries;
     }
 
-    private static Summary summary(Archive archive, Catalog catalog, Window window) {
-        return new Summary(
-                archive.history(),
-                window.oldest().timeMs(),
-                window.lastTimeMs(),
-                window.oldest().revision(),
-                window.lastRevision(),
-                window.snapshots().size(),
-                window.snapshots().stream().mapToLong(catalog::bytes).sum()
-                        + window.changes().stream()
-                                .mapToLong(ChangesName::bytes)
-                                .sum());
+    static List<Summary> summaries(Coverage history) {
+        return history.windows().stream()
+                .map(window -> new Summary(
+                        history.history(),
+                        window.firstTimeMs(),
+                        window.lastTimeMs(),
+                        window.oldest().revision(),
+                        window.lastRevision(),
+                        window.snapshots().size(),
+                        window.snapshots().stream()
+                                        .mapToLong(history.catalog()::bytes)
+                                        .sum()
+                                + window.changes().stream()
+                                        .mapToLong(ChangesName::bytes)
+                                        .sum(),
+                        history.ledger().getParent()))
+                .toList();
     }
 
     /**
-     * Finds the one history that covers a moment.
+     * Finds the one history that a moment can mean.
      *
      * @param from the name of a cluster, optionally followed by a slash and the start of a founding id
      */
     public Replay find(String from, Moment moment) throws IOException {
-        List<Replay> found = new ArrayList<>();
-        List<String> contents = new ArrayList<>();
-        for (Archive archive : select(from)) {
-            Catalog catalog = archive.catalog();
-            List<Window> windows = catalog.windows();
-            windows.stream()
-                    .skip(Math.max(0, windows.size() - SHOWN_WINDOWS))
-                    .forEach(window -> contents.add(archive.history() + ": " + window.describe()));
-            catalog.problems().forEach(problem -> contents.add(archive.history() + ": " + problem));
-            if (moment.isLatest() && catalog.brokenEnd().isPresent()) {
-                throw BackupException.damaged(
-                        "the newest changes cannot be restored; give --at a revision:" + lines(contents));
+        return new Replay(new HistoryChoice(load(select(from)), moment).choose(), moment, progress);
+    }
+
+    /**
+     * Finds a moment in the past of a running cluster: in its own history, or else in the one that it was restored from.
+     *
+     * @param parent as the cluster reports it, because it may have no backup of its own
+     * @param from the name whose histories an error offers instead
+     */
+    public Replay findOwn(String history, String parent, String from, Moment moment) throws IOException {
+        var unused = clusters();
+        List<Coverage> found = List.of();
+        Set<String> visited = new HashSet<>();
+        String next = history;
+        while (next.matches("\\w[\\w.-]*/[\\w.-]+") && visited.add(next)) {
+            List<Coverage> listed = load(List.of(next));
+            found = listed.isEmpty() ? found : listed;
+            if (listed.isEmpty()) {
+                next = next.equals(history) && Histories.branch(next) == 1 ? parent : "";
+            } else {
+                next = moment.isBefore(listed.get(0)) ? listed.get(0).ledger().getParent() : "";
             }
-            windows.stream()
-                    .filter(moment::isIn)
-                    .reduce((older, newer) -> newer)
-                    .ifPresent(window -> found.add(new Replay(
-                            archive, window, moment.isLatest() ? Moment.ofRevision(window.lastRevision()) : moment)));
         }
         if (found.isEmpty()) {
             throw new BackupException(
-                    BackupException.Kind.BACKUP_NOT_FOUND,
-                    "the backup does not cover " + moment.describe() + "; it has"
-                            + (contents.isEmpty() ? " no complete snapshot" : ":" + lines(contents)));
+                    BackupException.Kind.BACKUP_OTHER_CLUSTER,
+                    "the backup is from another cluster than the running one, whose history is "
+                            + (history.isEmpty() ? "unknown" : history)
+                            + "; to copy from it, name a history with --from:"
+                            + new HistoryChoice(load(select(from)), moment).contents());
         }
-        if (found.size() > 1) {
-            throw new BackupException(
-                    BackupException.Kind.BACKUP_AMBIGUOUS,
-                    "several histories match " + moment.describe() + "; choose one with --from:" + lines(contents));
-        }
-        return found.get(0);
+        return new Replay(new HistoryChoice(found, moment).choose(), moment, progress);
     }
 
-    private static String lines(List<String> lines) {
-        return "\n  " + String.join("\n  ", lines);
+    /** Reads every object of the history that {@link #find} chooses, and returns the restore of the moment from the intact ones. */
+    public Replay verify(String from, Moment moment, Consumer<Verification> result) throws IOException {
+        List<Coverage> histories = load(select(from));
+        List<Coverage> verified = new ArrayList<>();
+        result.accept(Verification.of(
+                histories.size() == 1 ? histories.get(0) : new HistoryChoice(histories, moment).choose(),
+                progress,
+                verified::add));
+        return new Replay(new HistoryChoice(verified, moment).choose(), moment, progress);
     }
 
-    private List<Archive> select(String from) throws IOException {
-        List<String> clusters = directories("");
-        String cluster = from.split("/", 2)[0];
-        List<Archive> all = clusters.contains(cluster) ? archives(cluster) : List.of();
-        List<Archive> selected = all.stream()
-                .filter(archive -> archive.history().startsWith(from))
-                .toList();
+    private List<String> select(String from) throws IOException {
+        List<String> clusters = clusters();
+        List<String> all =
+                clusters.contains(Histories.cluster(from)) ? Histories.of(target, Histories.cluster(from)) : List.of();
+        // The name of a history is the start of its branches' names.
+        List<String> selected = all.contains(from)
+                ? List.of(from)
+                : all.stream().filter(history -> history.startsWith(from)).toList();
         if (selected.isEmpty()) {
-            List<String> others = all.isEmpty()
-                    ? clusters
-                    : all.stream().map(Archive::history).toList();
+            List<String> others = all.isEmpty() ? clusters : all;
             throw new BackupException(
                     BackupException.Kind.BACKUP_NOT_FOUND,
                     location + " has no backup of cluster " + PrintableText.of(from)
                             + (others.isEmpty()
                                     ? ""
-                                    : "; to restore that of another cluster, name it with --from:" + lines(others)));
+                                    : "; to restore that of another cluster, name it with --from:"
+                                            + Failures.lines(others)));
         }
         return selected;
     }
 
-    private List<Archive> archives(String cluster) throws IOException {
-        return directories(cluster + "/").stream()
-                .filter(founding -> FoundingId.parse(founding).isFinal())
-                .map(founding -> new Archive(target, envelope, cluster + "/" + founding))
-                .toList();
+    private List<String> clusters() throws IOException {
+        List<String> clusters = Histories.clusters(target);
+        reached = true;
+        return clusters;
     }
 
-    private List<String> directories(String parent) throws IOException {
-        List<String> names = new ArrayList<>();
-        target.list(parent, (name, bytes) -> {
-            if (name.matches("[\\w.-]+/")) {
-                names.add(name.substring(0, name.length() - 1));
-            }
-            if (names.size() > MAX_DIRECTORIES) {
-                throw new IllegalArgumentException("backup.target: " + location + " has more than " + MAX_DIRECTORIES
-                        + " directories (expected: a place only for backups)");
-            }
-        });
-        names.sort(null);
-        return names;
+    /** Leaves out the histories that have neither a snapshot nor changes. */
+    private List<Coverage> load(List<String> histories) throws IOException {
+        List<Coverage> loaded = new ArrayList<>();
+        for (String history : histories) {
+            progress.working("listing " + history);
+            loaded.add(new Archive(target, envelope, history).coverage(clock.millis(), progress::warn));
+        }
+        loaded.removeIf(history -> history.catalog().lastIndex() < 0);
+        return loaded;
     }
 }

@@ -1,13 +1,16 @@
 package dev.store.server.service.backup;
 
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,6 +21,12 @@ final class Catalog {
     /** Starts the name of a file that is being written. The time and a random number follow. */
     static final String PARTIAL = "partial-";
 
+    /** Starts the name of a ledger. A number follows, and the highest one counts. */
+    static final String LEDGER = "ledger-";
+
+    /** With this object, earlier versions stopped the backup of a cluster that was started on old disks. */
+    private static final String FORKED = "forked";
+
     private static final int MAX_OBJECTS = 1_000_000;
     private static final int MAX_PARTS = 1 << 20;
     private static final String NUMBER = "-(0|[1-9]\\d{0,17})";
@@ -25,17 +34,26 @@ final class Catalog {
     private static final Pattern CHANGES = Pattern.compile("changes" + NUMBER.repeat(4));
     private static final Pattern PART = Pattern.compile("part" + NUMBER.repeat(3));
     private static final Pattern PARTIAL_FILE = Pattern.compile(PARTIAL + "(\\d{1,18})-\\d+");
+    private static final Pattern LEDGER_FILE = Pattern.compile("ledger" + NUMBER);
 
-    private final List<SnapshotName> manifests = new ArrayList<>();
-    private final List<ChangesName> changes = new ArrayList<>();
+    private final NavigableSet<SnapshotName> manifests =
+            new TreeSet<>(Comparator.comparing(SnapshotName::mark, Mark.LOG_ORDER));
+    private final NavigableSet<ChangesName> changes = new TreeSet<>(Comparator.comparingLong(ChangesName::first)
+            .thenComparingLong(ChangesName::last)
+            .thenComparingLong(ChangesName::timeMs));
     private final Map<String, Parts> partsByPrefix = new HashMap<>();
     private final Map<String, Long> partialFileTimes = new HashMap<>();
+    private final NavigableSet<Long> ledgers = new TreeSet<>();
+    private final Set<String> emptied = new HashSet<>();
+    private long lastIndex = -1;
+    private boolean forked;
     private int objects;
 
     /** The stored parts of one snapshot. */
     private static final class Parts {
         final BitSet numbers = new BitSet();
         long index;
+        long timeMs;
         long bytes;
     }
 
@@ -43,133 +61,125 @@ final class Catalog {
         if (++objects > MAX_OBJECTS) {
             throw new IllegalStateException("the backup has more than " + MAX_OBJECTS + " objects; delete the oldest");
         }
-        Matcher fields = CHANGES.matcher(name);
-        if (bytes < Envelope.FIXED_BYTES && !name.startsWith(PARTIAL)) {
-            // A file system that has lost a file's content shows it as empty.
-            return;
+        if (bytes < Envelope.FIXED_BYTES) {
+            emptied.add(name);
         }
+        Matcher fields = CHANGES.matcher(name);
         if (fields.matches()) {
-            changes.add(
-                    new ChangesName(number(fields, 1), number(fields, 2), number(fields, 3), number(fields, 4), bytes));
+            changes.add(changesName(fields, bytes));
+            lastIndex = Math.max(lastIndex, number(fields, 2));
         } else if (fields.usePattern(SNAPSHOT).matches()) {
-            manifests.add(new SnapshotName(number(fields, 1), number(fields, 2), number(fields, 3), number(fields, 4)));
+            manifests.add(snapshotName(fields));
+            lastIndex = Math.max(lastIndex, number(fields, 1));
         } else if (fields.usePattern(PART).matches() && number(fields, 3) < MAX_PARTS) {
             Parts parts = partsByPrefix.computeIfAbsent(name.substring(0, fields.start(3)), prefix -> new Parts());
             parts.numbers.set((int) number(fields, 3));
             parts.index = number(fields, 1);
+            parts.timeMs = number(fields, 2);
             parts.bytes += bytes;
         } else if (fields.usePattern(PARTIAL_FILE).matches()) {
             partialFileTimes.put(name, number(fields, 1));
+        } else if (fields.usePattern(LEDGER_FILE).matches()) {
+            ledgers.add(number(fields, 1));
         }
+        forked |= name.equals(FORKED);
+    }
+
+    private static ChangesName changesName(Matcher fields, long bytes) {
+        return new ChangesName(number(fields, 1), number(fields, 2), number(fields, 3), number(fields, 4), bytes);
+    }
+
+    private static SnapshotName snapshotName(Matcher fields) {
+        return new SnapshotName(number(fields, 1), number(fields, 2), number(fields, 3), number(fields, 4));
     }
 
     private static long number(Matcher fields, int group) {
         return Long.parseLong(fields.group(group));
     }
 
-    /** The recovery windows, oldest first. */
-    List<Window> windows() {
-        changes.sort(Comparator.comparingLong(ChangesName::first)
-                .thenComparingLong(ChangesName::last)
-                .thenComparingLong(ChangesName::timeMs));
-        List<Window> windows = new ArrayList<>();
-        long reached = -1;
-        int next = 0;
-        for (SnapshotName snapshot : complete()) {
-            if (snapshot.index() > reached) {
-                reached = snapshot.index();
-                List<ChangesName> following = new ArrayList<>();
-                for (; next < changes.size() && changes.get(next).first() <= reached + 1; next++) {
-                    if (changes.get(next).last() >= snapshot.index()) {
-                        following.add(changes.get(next));
-                        reached = Math.max(reached, changes.get(next).last());
-                    }
-                }
-                windows.add(new Window(new ArrayList<>(), following));
-            }
-            windows.get(windows.size() - 1).snapshots().add(snapshot);
+    /** Whether changes, a manifest or a part with this name were listed. */
+    boolean contains(String name) {
+        Matcher fields = CHANGES.matcher(name);
+        if (fields.matches()) {
+            return changes.contains(changesName(fields, 0));
         }
-        return windows;
+        if (fields.usePattern(SNAPSHOT).matches()) {
+            return manifests.contains(snapshotName(fields));
+        }
+        return fields.usePattern(PART).matches()
+                && number(fields, 3) < MAX_PARTS
+                && stored(name.substring(0, fields.start(3))).numbers.get((int) number(fields, 3));
     }
 
-    /** Says why the newest changes cannot be restored; empty if they can. */
-    Optional<String> brokenEnd() {
-        long reached = windows().stream().mapToLong(Window::lastIndex).max().orElse(-1);
-        return changes.stream()
-                .filter(object -> object.last() > reached)
-                .findFirst()
-                .map(object -> reached < 0
-                        ? "it has changes, but no complete snapshot"
-                        : "log entries " + (reached + 1) + " to " + (object.first() - 1)
-                                + " are missing, and no complete snapshot follows them");
+    /** Whether an object is too small to be one. A file system that has lost a file's content shows it as empty. */
+    boolean isEmptied(String name) {
+        return emptied.contains(name);
     }
 
-    /** Names the missing objects. */
-    List<String> problems() {
+    boolean isMarkedAsForked() {
+        return forked;
+    }
+
+    int size() {
+        return objects;
+    }
+
+    /** The last log index that any name mentions; -1 if there is none. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    /** In log order, also the incomplete ones. */
+    List<SnapshotName> snapshots() {
+        return List.copyOf(manifests);
+    }
+
+    /** In log order. */
+    Collection<ChangesName> changes() {
+        return changes;
+    }
+
+    /** In log order. */
+    List<Mark> marks() {
         return Stream.concat(
-                        manifests.stream()
-                                .filter(snapshot -> !isComplete(snapshot))
-                                .map(snapshot -> snapshot.partPrefix()
-                                        + parts(snapshot).numbers.nextClearBit(0) + " is missing"),
-                        brokenEnd().stream())
+                        manifests.stream().map(SnapshotName::mark),
+                        changes.stream().filter(object -> object.timeMs() != 0).map(ChangesName::mark))
+                .sorted(Mark.LOG_ORDER)
                 .toList();
+    }
+
+    /** The numbers of the ledgers. */
+    NavigableSet<Long> ledgers() {
+        return ledgers;
+    }
+
+    /** The snapshots that have parts but no manifest. Their revision and number of parts are 0. */
+    Stream<SnapshotName> unfinishedSnapshots() {
+        return partsByPrefix.values().stream()
+                .map(parts -> new SnapshotName(parts.index, parts.timeMs, 0, 0))
+                .filter(snapshot -> !manifests.contains(snapshot));
+    }
+
+    Stream<String> parts(String prefix) {
+        return stored(prefix).numbers.stream().mapToObj(number -> prefix + number);
+    }
+
+    Optional<String> missingPart(SnapshotName snapshot) {
+        int first = stored(snapshot.partPrefix()).numbers.nextClearBit(0);
+        return first < snapshot.parts() ? Optional.of(snapshot.partPrefix() + first) : Optional.empty();
     }
 
     long bytes(SnapshotName snapshot) {
-        return parts(snapshot).bytes;
+        return stored(snapshot.partPrefix()).bytes;
     }
 
-    /**
-     * The objects that are no longer needed, in an order that is safe to interrupt.
-     *
-     * @param horizonMs every moment from this time on stays restorable
-     * @param keepSnapshots this many of the newest snapshots stay too
-     * @param appliedIndex the caller's index as the leader; parts with a higher one may be a later leader's upload in flight
-     */
-    List<String> obsolete(long horizonMs, int keepSnapshots, long appliedIndex) {
-        List<SnapshotName> complete = complete();
-        Set<SnapshotName> kept =
-                Set.copyOf(complete.subList(Math.max(0, complete.size() - keepSnapshots), complete.size()));
-        SnapshotName anchor = complete.stream()
-                .takeWhile(snapshot -> snapshot.timeMs() <= horizonMs)
-                .reduce(new SnapshotName(-1, 0, 0, 0), (older, newer) -> newer);
-        List<String> names = new ArrayList<>();
-        Map<String, Parts> unused = new HashMap<>(partsByPrefix);
-        for (SnapshotName snapshot : manifests) {
-            if (snapshot.index() <= anchor.index() && snapshot.timeMs() < anchor.timeMs() && !kept.contains(snapshot)) {
-                names.add(snapshot.name());
-            } else {
-                unused.remove(snapshot.partPrefix());
-            }
-        }
-        unused.forEach((prefix, parts) -> {
-            if (parts.index <= appliedIndex) {
-                parts.numbers.stream().forEach(number -> names.add(prefix + number));
-            }
-        });
-        changes.stream()
-                .filter(object -> object.last() <= anchor.index() && object.timeMs() < anchor.timeMs())
-                .forEach(object -> names.add(object.name()));
-        partialFileTimes.forEach((name, timeMs) -> {
-            if (timeMs < horizonMs) {
-                names.add(name);
-            }
-        });
-        return names;
+    Stream<String> partialFilesBefore(long timeMs) {
+        return partialFileTimes.entrySet().stream()
+                .filter(file -> file.getValue() < timeMs)
+                .map(Map.Entry::getKey);
     }
 
-    private List<SnapshotName> complete() {
-        return manifests.stream()
-                .filter(this::isComplete)
-                .sorted(Comparator.comparingLong(SnapshotName::index).thenComparingLong(SnapshotName::timeMs))
-                .toList();
-    }
-
-    private boolean isComplete(SnapshotName snapshot) {
-        return parts(snapshot).numbers.nextClearBit(0) >= snapshot.parts();
-    }
-
-    private Parts parts(SnapshotName snapshot) {
-        return partsByPrefix.getOrDefault(snapshot.partPrefix(), new Parts());
+    private Parts stored(String prefix) {
+        return partsByPrefix.getOrDefault(prefix, new Parts());
     }
 }

@@ -9,6 +9,8 @@ import dev.store.raft.v1.BackupEntry;
 import dev.store.raft.v1.LogBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Copies the committed log into an archive, from a given index on. After a failure, it continues behind its last object. */
 final class ChangesUpload {
@@ -42,28 +44,49 @@ final class ChangesUpload {
      * Uploads the entries up to a state.
      *
      * @param timeMs the state includes every write that was acknowledged by this time
-     * @return false if the log no longer has them
+     * @return the name of the last object; empty if the log no longer has the entries
      */
-    boolean upload(Keyspace.AppliedState state, long timeMs) throws IOException {
+    Optional<String> upload(Keyspace.AppliedState state, long timeMs) throws IOException {
         long last = state.position().index();
+        if (!collect(state.position(), last, name -> {})) {
+            return Optional.empty();
+        }
+        pending.setStateHash(state.hash());
+        return Optional.of(write(last, timeMs, state.revision()));
+    }
+
+    /**
+     * Uploads the entries up to an earlier index again.
+     *
+     * @param written receives the name of each object
+     * @return false if the log no longer has the entries
+     */
+    boolean repeat(long last, Consumer<String> written) throws IOException {
+        if (!collect(source.applied().position(), last, written)) {
+            return false;
+        }
+        written.accept(write(last, 0, 0));
+        return true;
+    }
+
+    /** Writes all full objects, and leaves the remaining entries pending. */
+    private boolean collect(LogPosition applied, long last, Consumer<String> written) throws IOException {
+        clear();
         try {
-            if (!source.readLog(next, state.position(), this::add)) {
-                return false;
-            }
-            pending.setStateHash(state.hash());
-            write(last, timeMs, state.revision());
-            return true;
+            return source.readLog(next, applied, entry -> {
+                if (entry.getIndex() <= last) {
+                    add(entry, written);
+                }
+            });
         } catch (UncheckedIOException e) {
             throw new IOException(Failures.describe(e), e);
-        } finally {
-            clear();
         }
     }
 
-    private void add(BackupEntry entry) {
+    private void add(BackupEntry entry, Consumer<String> written) {
         try {
             if (pendingBytes >= Target.PART_BYTES) {
-                write(entry.getIndex() - 1, 0, 0);
+                written.accept(write(entry.getIndex() - 1, 0, 0));
             }
             pending.addEntries(asApplied(entry));
             pendingBytes += entry.getSerializedSize();
@@ -85,12 +108,12 @@ final class ChangesUpload {
                 : entry;
     }
 
-    private void write(long last, long timeMs, long revision) throws IOException {
-        uploadedBytes += archive.write(
-                new ChangesName(next, last, timeMs, revision, 0).name(),
-                pending.build().toByteArray());
+    private String write(long last, long timeMs, long revision) throws IOException {
+        String name = new ChangesName(next, last, timeMs, revision, 0).name();
+        uploadedBytes += archive.write(name, pending.build().toByteArray());
         next = last + 1;
         clear();
+        return name;
     }
 
     private void clear() {

@@ -21,12 +21,29 @@ import java.util.zip.CRC32C;
  * Encrypted content is AES-256-GCM with the path as associated data, so objects cannot be exchanged.
  *
  * @param keyFile is read for each object, so that a new key needs no restart
+ * @param allowUnencrypted whether to open objects without encryption although there is a key. Anyone who can write to the target can
+ *     forge those
  */
-record Envelope(Optional<Path> keyFile) {
+record Envelope(Optional<Path> keyFile, boolean allowUnencrypted) {
+
+    static final Envelope PLAIN = new Envelope(Optional.empty());
 
     private static final int FORMAT = 1;
     private static final byte[] MAGIC = "STOREBAK".getBytes(StandardCharsets.US_ASCII);
     static final int FIXED_BYTES = MAGIC.length + 3 * Integer.BYTES + 2 * Short.BYTES;
+
+    Envelope(Optional<Path> keyFile) {
+        this(keyFile, false);
+    }
+
+    Envelope lenient() {
+        return new Envelope(keyFile, true);
+    }
+
+    /** The fingerprints of the keys, in the order of the file. */
+    List<String> fingerprints() throws IOException {
+        return keys().stream().map(MasterKeyFile::fingerprint).toList();
+    }
 
     byte[] seal(String path, byte[] content) throws IOException {
         List<byte[]> keys = keys();
@@ -51,6 +68,12 @@ record Envelope(Optional<Path> keyFile) {
     byte[] open(String path, byte[] object) throws IOException {
         ByteBuffer rest = verify(path, object);
         String fingerprint = text(path, rest);
+        if (fingerprint.isEmpty() && keyFile.isPresent() && !allowUnencrypted) {
+            throw new BackupException(
+                    BackupException.Kind.BACKUP_WRONG_KEY,
+                    path
+                            + ": is not encrypted, although backup.key-file is set; if it is from before the encryption was turned on, pass --allow-unencrypted");
+        }
         byte[] stored = Arrays.copyOfRange(object, rest.position(), rest.limit());
         try {
             return fingerprint.isEmpty()

@@ -42,13 +42,23 @@ public record Moment(long revision, long timeMs) {
         return revision == NONE && timeMs == NONE;
     }
 
-    boolean isAtOrAfter(SnapshotName snapshot) {
-        return snapshot.revision() <= revision && snapshot.timeMs() <= timeMs;
+    boolean isTime() {
+        return timeMs != NONE;
     }
 
     boolean isIn(Window window) {
-        return isAtOrAfter(window.oldest())
-                && (isLatest() || revision <= window.lastRevision() || timeMs <= window.lastTimeMs());
+        return isTime()
+                ? !window.marks().isEmpty() && window.firstTimeMs() <= timeMs && timeMs <= window.lastTimeMs()
+                : window.oldest().revision() <= revision && revision <= window.lastRevision();
+    }
+
+    /** Whether this lies in the past of a history's parent. A branch and its parent can use the same revisions for other writes. */
+    boolean isBefore(Coverage history) {
+        return isTime()
+                ? timeMs < history.beganMs()
+                : Histories.branch(history.history()) == 1
+                        && !isLatest()
+                        && history.timeline().trusted().stream().allMatch(mark -> revision < mark.revision());
     }
 
     String describe() {

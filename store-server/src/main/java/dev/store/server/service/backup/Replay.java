@@ -13,21 +13,31 @@ import dev.store.raft.v1.LogBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds the state at one moment: it applies the archived log to the newest snapshot before that moment. Apply is deterministic, so
- * every node that does this gets the same state.
+ * every node that does this gets the same state. It runs once.
  */
 public final class Replay {
 
-    /** An upload takes its time before a read barrier, so it can hold slightly later writes. */
-    private static final long BARRIER_MS = 1_000;
+    /** A cluster that has saved changes this recently may still run. */
+    private static final long RECENT_MS = 70_000;
 
+    private final Coverage history;
     private final Archive archive;
     private final Window window;
-    private final Moment moment;
+    private final Progress progress;
+
+    /** Infinite for a time. */
+    private final long revision;
+
+    /** Null for a revision. */
+    private final @Nullable TimeBound time;
 
     /**
      * The result.
@@ -37,23 +47,41 @@ public final class Replay {
      */
     public record Rebuilt(Keyspace state, String history, long clusterId) {}
 
-    Replay(Archive archive, Window window, Moment moment) {
-        this.archive = archive;
-        this.window = window;
-        this.moment = moment;
+    Replay(Coverage history, Moment moment, Progress progress) {
+        this.history = history;
+        this.archive = history.archive();
+        this.window = history.find(moment)
+                .or(() -> history.withDamaged(Map.of()).find(moment))
+                .orElseThrow();
+        this.progress = progress;
+        this.revision = moment.isLatest() ? window.lastRevision() : moment.revision();
+        this.time = moment.isTime() ? new TimeBound(history.timeline(), window, moment.timeMs()) : null;
+    }
+
+    /** What the leader's clock showed. An entry's timestamp never decreases, so it stays wrong after a clock was ahead. */
+    static long clockMs(LogBatch batch) {
+        return batch.hasClockMs() ? batch.getClockMs() : batch.getWallTimeMs();
+    }
+
+    /** Whether the cluster that saved the history may still run. */
+    public boolean isRecent() {
+        return System.currentTimeMillis() - history.endedMs() < RECENT_MS;
     }
 
     /** Rebuilds the state in a scratch directory, which the caller deletes. */
-    public Rebuilt run(Path scratch, Consumer<String> warnings) throws IOException {
+    public Rebuilt run(Path scratch) throws IOException {
         Path directory = scratch.resolve("state");
         RocksFormat format = new RocksFormat(scratch.resolve("native"));
-        long clusterId = download(directory, format, warnings);
+        long clusterId = download(directory, format);
         StoredKeyspace state = format.open(directory);
         try {
             applyChanges(state);
-            if (state.wallTimeMs() - BARRIER_MS > moment.timeMs()) {
-                warnings.accept("a leader's clock was wrong: the state has a write of "
-                        + Instant.ofEpochMilli(state.wallTimeMs()) + "; check the data, or restore a revision");
+            if (time != null) {
+                time.requireCertain(state.revision());
+            }
+            if (time != null && state.wallTimeMs() - Timeline.SKEW_MS > window.lastTimeMs()) {
+                progress.warn("a leader's clock was wrong: the state has a write of "
+                        + Instant.ofEpochMilli(state.wallTimeMs()));
             }
             return new Rebuilt(state, archive.history(), clusterId);
         } catch (IOException | RuntimeException e) {
@@ -62,57 +90,84 @@ public final class Replay {
         }
     }
 
-    /** Downloads the newest intact snapshot, and returns its cluster id. */
-    private long download(Path directory, RocksFormat format, Consumer<String> warnings) throws IOException {
-        List<SnapshotName> candidates =
-                window.snapshots().stream().filter(moment::isAtOrAfter).toList();
+    /** Downloads the newest usable snapshot, and returns its cluster id. */
+    private long download(Path directory, RocksFormat format) throws IOException {
+        long lastIndex = time == null ? Long.MAX_VALUE : time.firstIndex();
+        List<SnapshotName> candidates = window.snapshots().stream()
+                .filter(snapshot -> snapshot.revision() <= revision && snapshot.index() <= lastIndex)
+                .toList();
+        Set<String> reported = new HashSet<>();
         for (int i = candidates.size() - 1; ; i--) {
             SnapshotName snapshot = candidates.get(i);
             try {
-                long clusterId =
-                        SnapshotTransfer.download(archive, snapshot, directory).getClusterId();
+                long clusterId = SnapshotTransfer.download(archive, snapshot, directory, progress)
+                        .getClusterId();
+                progress.working("checking the snapshot");
                 format.verify(directory, snapshot.index());
                 return clusterId;
-            } catch (BackupException | DamageException e) {
+            } catch (BackupException | DamageException | Archive.Unreadable e) {
                 if (i == 0
                         || (e instanceof BackupException known
-                                && known.kind() != BackupException.Kind.BACKUP_DAMAGED)) {
+                                && known.kind() == BackupException.Kind.BACKUP_TOO_NEW)) {
                     throw e;
                 }
-                warnings.accept(e.getMessage() + "; starting from an older snapshot");
+                if (reported.add(Failures.describe(e))) {
+                    progress.warn(Failures.describe(e) + "; trying an older snapshot");
+                }
+                archive.requireReachable();
                 Directories.delete(directory);
             }
         }
     }
 
+    /** An object that cannot be read is skipped, because the leader may have saved its entries again. */
     private void applyChanges(StoredKeyspace state) throws IOException {
-        // Timestamps never decrease, so they stay wrong after a clock has jumped ahead. The times of the uploads
-        // recover.
-        long savedByThen = window.changes().stream()
-                .filter(object -> object.timeMs() != 0 && object.timeMs() <= moment.timeMs())
-                .mapToLong(ChangesName::last)
-                .max()
-                .orElse(-1);
+        long start = state.applied().index();
+        long end = time == null ? window.lastIndex() : time.lastIndex();
+        long reached = start;
+        BackupException failure = BackupException.damaged(archive.history() + ": its changes end too early");
         for (ChangesName object : window.changes()) {
-            boolean isNew = object.last() >= object.first()
-                    && object.last() > state.applied().index();
-            if (state.revision() >= moment.revision()
-                    || (isNew && !apply(state, object, savedByThen))
-                    || (object.timeMs() >= moment.timeMs() && object.last() >= savedByThen)) {
+            if (state.revision() >= revision || reached >= end || object.first() > reached + 1) {
+                break;
+            }
+            if (object.last() <= reached) {
+                continue;
+            }
+            progress.working("applying changes: revision " + state.revision()
+                    + (time == null ? " of " + revision : ", " + (reached - start) * 100 / (end - start) + " %"));
+            byte[] content;
+            try {
+                content = archive.read(object.name());
+            } catch (BackupException e) {
+                failure = e;
+                continue;
+            } catch (Archive.Unreadable e) {
+                archive.requireReachable();
+                failure = BackupException.damaged(Failures.describe(e));
+                continue;
+            }
+            if (!apply(state, object, BackupChanges.parseFrom(content))) {
                 return;
             }
+            reached = object.last();
+        }
+        if (time == null ? state.revision() < revision : reached < end) {
+            throw new BackupException(
+                    failure.kind(), failure.getMessage() + ". Revision " + state.revision() + " can still be restored");
         }
     }
 
     /** Returns false if the moment is within the object. */
-    private boolean apply(StoredKeyspace state, ChangesName object, long savedByThen) throws IOException {
+    private boolean apply(StoredKeyspace state, ChangesName object, BackupChanges changes) throws IOException {
         String path = archive.path(object.name());
-        BackupChanges changes = read(object, state.revision());
         // An object that ends at the revision is applied completely, so that its hash is compared.
-        long lastRevision = object.revision() == moment.revision() ? Long.MAX_VALUE : moment.revision();
+        long lastRevision = object.revision() == revision ? Long.MAX_VALUE : revision;
         for (BackupEntry entry : changes.getEntriesList()) {
+            if (entry.getIndex() <= state.applied().index()) {
+                continue;
+            }
             LogBatch batch = LogBatch.parseFrom(entry.getBatch());
-            if (batch.getWallTimeMs() > moment.timeMs() && entry.getIndex() > savedByThen) {
+            if (time != null && !time.includes(entry.getIndex(), batch, state.revision())) {
                 return false;
             }
             if (batch.getLevel() > FeatureLevel.NEWEST) {
@@ -129,14 +184,5 @@ public final class Replay {
                     path + ": leads to another state than the cluster had; restore an earlier moment");
         }
         return true;
-    }
-
-    private BackupChanges read(ChangesName object, long reachedRevision) throws IOException {
-        try {
-            return BackupChanges.parseFrom(archive.read(object.name()));
-        } catch (BackupException e) {
-            throw new BackupException(
-                    e.kind(), e.getMessage() + ". Revision " + reachedRevision + " can still be restored");
-        }
     }
 }

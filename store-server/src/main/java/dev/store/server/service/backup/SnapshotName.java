@@ -1,5 +1,8 @@
 package dev.store.server.service.backup;
 
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 /**
  * The name of a snapshot's manifest, which is written after the snapshot's parts.
  *
@@ -10,6 +13,15 @@ record SnapshotName(long index, long timeMs, long revision, long parts) {
 
     String name() {
         return "snapshot-" + index + "-" + timeMs + "-" + revision + "-" + parts;
+    }
+
+    Mark mark() {
+        return new Mark(index, timeMs, revision, false);
+    }
+
+    /** The names of the manifest and of all parts. */
+    Stream<String> objects() {
+        return Stream.concat(Stream.of(name()), LongStream.range(0, parts).mapToObj(number -> partPrefix() + number));
     }
 
     /** The start of the names of all parts. */

@@ -17,14 +17,13 @@ final class SnapshotTransfer {
 
     private SnapshotTransfer() {}
 
-    /** Runs between the steps of an upload, and aborts it by throwing. */
-    interface Pause {
-        void run() throws IOException;
-    }
-
-    /** Writes the manifest last, after every part was read back and every block of the state was verified. */
-    static void upload(
-            Archive archive, BackupSource.Checkpoint state, long timeMs, BackupManifest.Builder manifest, Pause pause)
+    /**
+     * Writes the manifest last, after every part was read back and every block of the state was verified.
+     *
+     * @param pause runs after each part, and aborts the upload by throwing
+     */
+    static SnapshotName upload(
+            Archive archive, BackupSource.Checkpoint state, long timeMs, BackupManifest.Builder manifest, Step pause)
             throws IOException {
         String prefix = new SnapshotName(state.index(), timeMs, 0, 0).partPrefix();
         long parts = 0;
@@ -34,7 +33,7 @@ final class SnapshotTransfer {
                 for (long left = size; left > 0; left -= Target.PART_BYTES) {
                     byte[] part = new byte[(int) Math.min(left, Target.PART_BYTES)];
                     in.readFully(part);
-                    archive.writeVerified(prefix + parts++, part);
+                    archive.write(prefix + parts++, part);
                     pause.run();
                 }
             }
@@ -48,16 +47,17 @@ final class SnapshotTransfer {
                     .setName(file.getFileName().toString())
                     .setSizeBytes(size));
         }
-        if (!archive.isCurrent(prefix + 0)) {
-            throw new IOException("the key or the target changed during the upload");
+        if (!archive.hasCurrentKey(prefix + 0)) {
+            throw new IOException("the key changed during the upload");
         }
-        archive.writeVerified(
-                new SnapshotName(state.index(), timeMs, state.revision(), parts).name(),
-                manifest.build().toByteArray());
+        SnapshotName name = new SnapshotName(state.index(), timeMs, state.revision(), parts);
+        archive.write(name.name(), manifest.build().toByteArray());
+        return name;
     }
 
     /** Writes the files into a new directory. */
-    static BackupManifest download(Archive archive, SnapshotName snapshot, Path directory) throws IOException {
+    static BackupManifest download(Archive archive, SnapshotName snapshot, Path directory, Progress progress)
+            throws IOException {
         String path = archive.path(snapshot.name());
         BackupManifest manifest = BackupManifest.parseFrom(archive.read(snapshot.name()));
         if (manifest.getFeatureLevel() > FeatureLevel.NEWEST) {
@@ -71,6 +71,7 @@ final class SnapshotTransfer {
             throw new IOException("no space for the " + (bytes >> 20) + " MiB of the snapshot in " + directory);
         }
         long parts = 0;
+        long done = 0;
         for (BackupStateFile file : manifest.getFilesList()) {
             if (!file.getName().matches("\\w[\\w.-]{0,99}")) {
                 throw BackupException.damaged(path + ": names a file outside the snapshot");
@@ -81,6 +82,8 @@ final class SnapshotTransfer {
                     byte[] part = archive.read(snapshot.partPrefix() + parts++);
                     out.write(part);
                     left -= part.length;
+                    done += part.length;
+                    progress.working("downloading the snapshot", done, bytes);
                 }
             }
         }

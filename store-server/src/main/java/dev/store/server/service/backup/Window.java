@@ -2,6 +2,7 @@ package dev.store.server.service.backup;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A recovery window: a snapshot, the gap-free changes after it, and the later snapshots that they reach. Every moment in it can be
@@ -9,8 +10,10 @@ import java.util.List;
  *
  * @param snapshots at least one, oldest first
  * @param changes in log order; their ranges may overlap
+ * @param marks the trusted ones; without any, only revisions can be restored
  */
-record Window(List<SnapshotName> snapshots, List<ChangesName> changes) {
+record Window(
+        List<SnapshotName> snapshots, List<ChangesName> changes, List<Mark> marks, long lastIndex, long lastRevision) {
 
     SnapshotName oldest() {
         return snapshots.get(0);
@@ -20,20 +23,23 @@ record Window(List<SnapshotName> snapshots, List<ChangesName> changes) {
         return snapshots.get(snapshots.size() - 1);
     }
 
-    long lastIndex() {
-        return changes.stream().mapToLong(ChangesName::last).reduce(oldest().index(), Math::max);
-    }
-
-    long lastRevision() {
-        return changes.stream().mapToLong(ChangesName::revision).reduce(newest().revision(), Math::max);
+    long firstTimeMs() {
+        return marks.isEmpty() ? 0 : marks.get(0).timeMs();
     }
 
     long lastTimeMs() {
-        return changes.stream().mapToLong(ChangesName::timeMs).reduce(newest().timeMs(), Math::max);
+        return marks.isEmpty() ? 0 : marks.get(marks.size() - 1).timeMs();
+    }
+
+    /** The objects with entries that follow a snapshot. */
+    Stream<ChangesName> changesAfter(SnapshotName snapshot) {
+        return changes.stream().filter(object -> !object.isEmpty() && object.last() > snapshot.index());
     }
 
     String describe() {
-        return Instant.ofEpochMilli(oldest().timeMs()) + " to " + Instant.ofEpochMilli(lastTimeMs()) + ", revisions "
-                + oldest().revision() + " to " + lastRevision();
+        return (marks.isEmpty()
+                        ? ""
+                        : Instant.ofEpochMilli(firstTimeMs()) + " to " + Instant.ofEpochMilli(lastTimeMs()) + ", ")
+                + "revisions " + oldest().revision() + " to " + lastRevision;
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.service.maintenance;
 
+import dev.store.server.core.backup.BackupControl;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
@@ -11,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
+    private final Supplier<BackupControl> backup;
     private volatile @Nullable FailoverHeadroom headroom;
     private volatile Supplier<List<String>> refusals = List::of;
+
+    public MaintenanceModule(Supplier<BackupControl> backup) {
+        this.backup = backup;
+    }
 
     @Override
     public void open(ServerContext context, Ports ports) {
@@ -35,14 +41,7 @@ public final class MaintenanceModule implements ServerModule {
         ports.grpc()
                 .addInternal(clusterStatus)
                 .add(new ClusterService(context.replica(), statusCollector, context.headers()))
-                .add(new MaintenanceService(
-                        context.replica(),
-                        context.reads(),
-                        context.headers(),
-                        context.statusReporter(),
-                        context.snapshots(),
-                        clusterStatus,
-                        new Diagnostics(context)));
+                .add(new MaintenanceService(context, clusterStatus, backup));
     }
 
     @Override

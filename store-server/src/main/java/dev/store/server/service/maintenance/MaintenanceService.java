@@ -20,15 +20,18 @@ import dev.store.raft.keyspace.KeyspaceView.ContentHash;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.backup.BackupControl;
 import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.read.Reads;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The {@code store.v1.Maintenance} service: member status, keyspace hashes and snapshots. */
 public final class MaintenanceService implements BindableService {
@@ -43,22 +46,17 @@ public final class MaintenanceService implements BindableService {
     private final SnapshotStreams snapshots;
     private final ClusterStatusReport clusterStatus;
     private final Diagnostics diagnostics;
+    private final Supplier<BackupControl> backup;
 
-    MaintenanceService(
-            Replica replica,
-            Reads reads,
-            ResponseHeaders headers,
-            NodeStatusReporter metrics,
-            SnapshotStreams snapshots,
-            ClusterStatusReport clusterStatus,
-            Diagnostics diagnostics) {
-        this.replica = replica;
-        this.reads = reads;
-        this.headers = headers;
-        this.metrics = metrics;
-        this.snapshots = snapshots;
+    MaintenanceService(ServerContext context, ClusterStatusReport clusterStatus, Supplier<BackupControl> backup) {
+        this.replica = context.replica();
+        this.reads = context.reads();
+        this.headers = context.headers();
+        this.metrics = context.statusReporter();
+        this.snapshots = context.snapshots();
         this.clusterStatus = clusterStatus;
-        this.diagnostics = diagnostics;
+        this.diagnostics = new Diagnostics(context);
+        this.backup = backup;
     }
 
     @Override
@@ -72,7 +70,12 @@ public final class MaintenanceService implements BindableService {
                 .unary(
                         MaintenanceGrpc.getDiagnoseMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
-                        diagnostics::collect)
+                        (caller, request) ->
+                                diagnostics.collect(caller, request).thenApply(backup.get()::withReport))
+                .unary(
+                        MaintenanceGrpc.getBackupNowMethod(),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        (caller, request) -> backup.get().saveNow(request))
                 .unary(
                         MaintenanceGrpc.getHashMethod(),
                         MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
@@ -99,6 +102,7 @@ public final class MaintenanceService implements BindableService {
         return replica.localCalls()
                 .status()
                 .thenApply(metrics::complete)
+                .thenApply(backup.get()::withHistory)
                 .thenCompose(status -> metrics.withDataProblems(caller, status));
     }
 

@@ -68,6 +68,9 @@ class BackupInputTest {
         assertThat(new String(object, StandardCharsets.ISO_8859_1)).doesNotContain("content");
         assertThat(rotated.open("a/b", object)).isEqualTo(CONTENT);
         assertThatThrownBy(() -> PLAIN.open("a/b", object)).hasMessageContaining("backup.key-file is not set");
+        assertThatThrownBy(() -> rotated.open("a/b", PLAIN.seal("a/b", CONTENT)))
+                .hasMessageContaining("--allow-unencrypted");
+        assertThat(rotated.lenient().open("a/b", PLAIN.seal("a/b", CONTENT))).isEqualTo(CONTENT);
         assertThatThrownBy(() -> withNewKey("wrong").open("a/b", object)).hasMessageContaining("only other keys");
         object[object.length - 25] ^= 1;
         assertThatThrownBy(() -> rotated.open("a/b", withChecksum(object))).hasMessageContaining("was changed");

@@ -2,32 +2,46 @@ package dev.store.server.service.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.raft.v1.BackupLedger;
 import dev.store.seeds.Cases;
+import dev.store.server.settings.BackupSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the names of objects say about recovery windows and retention. */
 class CatalogTest {
 
-    private static Catalog catalog(Collection<String> names) {
+    private static Coverage catalog(Collection<String> names) {
         Catalog catalog = new Catalog();
         names.forEach(name -> catalog.add(name, 100));
-        return catalog;
+        return new Coverage(
+                new Archive(new FaultyTarget(), Envelope.PLAIN, "a/b"),
+                catalog,
+                BackupLedger.getDefaultInstance(),
+                1_000_000);
     }
 
-    private static Catalog catalog(String names) {
+    private static Coverage catalog(String names) {
         return catalog(List.of(names.split(" ", -1)));
+    }
+
+    private static List<String> obsolete(Coverage coverage, long horizonMs, int keep) {
+        BackupSettings settings = SimulatedBackup.settings(Map.of("backup.keep-snapshots", "" + keep))
+                .backup();
+        return Retention.of(coverage, settings, settings.retention().minusMillis(coverage.endedMs() - horizonMs))
+                .obsolete();
     }
 
     @Test
     void overlappingChangesOfTwoLeadersFormOneWindowAndAGapEndsIt() {
-        Catalog catalog = catalog(
-                "snapshot-5-100-3-0 changes-6-9-110-7 changes-6-12-0-0 changes-10-14-120-11 changes-15-14-130-11"
-                        + " changes-20-25-140-21 notes.txt");
+        String names = "snapshot-5-100-3-0 changes-6-9-110-7 changes-6-12-0-0 changes-10-14-120-11 changes-15-14-130-11"
+                + " changes-20-25-140-21 notes.txt";
+        Coverage catalog = catalog(names);
 
         assertThat(catalog.windows()).singleElement().satisfies(window -> {
             assertThat(window.lastRevision()).isEqualTo(11);
@@ -35,25 +49,26 @@ class CatalogTest {
         });
         assertThat(catalog.problems()).singleElement().asString().contains("15 to 19 are missing");
 
-        catalog.add("snapshot-22-135-19-0", 100);
+        catalog = catalog(names + " snapshot-22-135-19-0");
         assertThat(catalog.windows()).extracting(Window::lastRevision).containsExactly(11L, 21L);
         assertThat(catalog.problems()).isEmpty();
     }
 
     @Test
     void anIncompleteSnapshotNeverReplacesAnOlderOne() {
-        Catalog catalog = catalog("snapshot-5-100-3-1 part-5-100-0 changes-6-9-110-7 snapshot-9-200-7-2 part-9-200-1");
-        catalog.add("part-9-200-0", 0);
+        Coverage catalog = catalog("snapshot-5-100-3-1 part-5-100-0 changes-6-9-110-7 snapshot-9-200-7-2 part-9-200-1");
 
-        assertThat(catalog.obsolete(1_000, 1, 9)).isEmpty();
+        assertThat(obsolete(catalog, 200, 1)).isEmpty();
         assertThat(catalog.problems()).containsExactly("part-9-200-0 is missing");
     }
 
     @Test
-    void aLeaderDeletesAbandonedUploadsButNotThoseOfItsSuccessor() {
-        assertThat(catalog("part-5-100-0 part-11-200-0 partial-90-1 partial-200-1 notes.txt")
-                        .obsolete(100, 1, 10))
-                .containsExactly("part-5-100-0", "partial-90-1");
+    void partsWithoutAManifestStayUntilTheirStateCanBeRestored() {
+        String names = "part-5-100-0 part-11-200-0 partial-80-1 partial-200-1 notes.txt";
+
+        assertThat(obsolete(catalog(names), 0, 1)).isEmpty();
+        assertThat(obsolete(catalog(names + " snapshot-4-90-4-0 changes-5-10-110-9"), 100, 1))
+                .containsExactly("part-5-100-0", "partial-80-1");
     }
 
     @Test
@@ -76,7 +91,7 @@ class CatalogTest {
             int horizon = 1 + random.nextInt(30);
             int keep = 1 + random.nextInt(4);
 
-            catalog(names).obsolete(horizon, keep, index).forEach(names::remove);
+            obsolete(catalog(names), horizon, keep).forEach(names::remove);
 
             List<Window> windows = catalog(names).windows();
             Window newest = windows.get(windows.size() - 1);

@@ -20,6 +20,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,14 +60,17 @@ class ContinuousBackupTest {
     }
 
     private Backups backups() {
-        return new Backups(SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                .settings()
-                .backup());
+        return Backups.open(
+                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                        .settings()
+                        .backup(),
+                false,
+                warning -> {});
     }
 
     private List<Backups.Summary> windows() {
         try {
-            return backups().list(warning -> {});
+            return backups().list();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -85,7 +89,7 @@ class ContinuousBackupTest {
     private KeyspaceView.ContentHash restored(long revision) throws IOException {
         try (Keyspace state = backups()
                         .find("store", Moment.ofRevision(revision))
-                        .run(Files.createTempDirectory(directory, ""), warning -> {})
+                        .run(Files.createTempDirectory(directory, ""))
                         .state();
                 KeyspaceView view = state.view()) {
             assertThat(view.revision()).isEqualTo(revision);
@@ -230,6 +234,39 @@ class ContinuousBackupTest {
             node.stop();
             Files.write(key, Files.readAllLines(key).subList(0, 1));
             assertThat(restored(4).entries()).isEqualTo(3);
+        }
+    }
+
+    private static void awaitNote(TestCluster.Node node, String text) {
+        TestCluster.await(text, () -> node.maintenance()
+                .status(StatusRequest.getDefaultInstance())
+                .getProblemsList()
+                .toString()
+                .contains(text));
+    }
+
+    @Test
+    void aVoterReportsItsOwnKeyAndItsOwnDirectory() throws IOException {
+        for (String name : List.of("n1", "n2", "n3")) {
+            MasterKeyFile.add(directory.resolve(name + ".key"));
+            Files.createDirectory(target.resolve(name));
+        }
+        settings.put("backup.key-file", directory + "/" + TestCluster.NODE_NAME + ".key");
+        settings.put("backup.target", target + "/" + TestCluster.NODE_NAME);
+        try (TestCluster cluster = TestCluster.start(directory.resolve("data"), 3, settings)) {
+            TestCluster.Node follower = cluster.follower();
+            awaitNote(follower, "give all voters one file");
+            for (String name : List.of("n2", "n3")) {
+                Files.copy(
+                        directory.resolve("n1.key"),
+                        directory.resolve(name + ".key"),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+            awaitNote(follower, "must share one target");
+            assertThat(metrics(follower)).contains("store_backup_failing 1");
+
+            cluster.handLeadershipTo(follower);
+            awaitNote(follower, "vanished");
         }
     }
 

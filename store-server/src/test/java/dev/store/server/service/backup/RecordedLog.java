@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.rocksdb.Checkpoint;
 
 /** A real state with a log in memory, for tests that choose the commands and the time of each entry. */
 final class RecordedLog implements BackupSource, AutoCloseable {
 
     final StoredKeyspace state;
-    boolean purged;
+    String founding = "new-" + "0".repeat(32);
+    private int firstIndex;
     private final Path directory;
     private final RocksFormat format;
     private final List<BackupEntry> entries = new ArrayList<>();
@@ -35,7 +37,8 @@ final class RecordedLog implements BackupSource, AutoCloseable {
     /** @param skipped whether the state skips the commands, as with {@code raft.step-over} */
     void append(long timeMs, boolean skipped, Command.Builder... commands) {
         LogBatch.Builder batch = LogBatch.newBuilder()
-                .setWallTimeMs(timeMs)
+                .setWallTimeMs(Math.max(timeMs, state.wallTimeMs()))
+                .setClockMs(timeMs)
                 .setLeaseTimeMs(timeMs)
                 .setLevel(FeatureLevel.NEWEST);
         List.of(commands).forEach(batch::addCommands);
@@ -48,6 +51,10 @@ final class RecordedLog implements BackupSource, AutoCloseable {
         state.apply(new LogPosition(1, index), (skipped ? batch.clearCommands() : batch).build());
     }
 
+    void purge() {
+        firstIndex = entries.size();
+    }
+
     void saveSnapshot(Archive archive, long timeMs, int featureLevel) throws IOException {
         try (Checkpoint checkpoint = checkpoint()) {
             SnapshotTransfer.upload(
@@ -57,7 +64,7 @@ final class RecordedLog implements BackupSource, AutoCloseable {
 
     @Override
     public FoundingId founding() {
-        return FoundingId.parse("new-" + "0".repeat(32));
+        return FoundingId.parse(founding);
     }
 
     @Override
@@ -72,7 +79,7 @@ final class RecordedLog implements BackupSource, AutoCloseable {
 
     @Override
     public boolean readLog(long from, LogPosition through, Consumer<BackupEntry> to) {
-        if (purged) {
+        if (from < firstIndex) {
             return false;
         }
         entries.subList((int) from, (int) through.index() + 1).forEach(to);

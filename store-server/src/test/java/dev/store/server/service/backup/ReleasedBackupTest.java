@@ -26,16 +26,18 @@ class ReleasedBackupTest {
     void aBackupOfAnEarlierCommitIsRestored(String commit, @TempDir Path scratch) throws IOException {
         String fixture = "src/test/resources/released/backups/" + commit;
         Map<String, String> flags = Map.of("backup.target", fixture + "/objects", "backup.key-file", fixture + "/key");
-        Backups backups = new Backups(SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                .settings()
-                .backup());
         List<String> warnings = new ArrayList<>();
+        Backups backups = Backups.open(
+                SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
+                        .settings()
+                        .backup(),
+                false,
+                warnings::add);
         // A restore to the end of an upload also compares the state hash.
-        Moment end = Moment.parse(
-                Instant.ofEpochMilli(backups.list(warnings::add).get(0).toMs()).toString());
+        Moment end =
+                Moment.parse(Instant.ofEpochMilli(backups.list().get(0).toMs()).toString());
 
-        try (Keyspace state =
-                        backups.find("store", end).run(scratch, warnings::add).state();
+        try (Keyspace state = backups.find("store", end).run(scratch).state();
                 KeyspaceView view = state.view()) {
             ByteString key = ScopedKey.of("", ByteString.copyFromUtf8("greeting"));
             assertThat(List.of(1, 2, 3))

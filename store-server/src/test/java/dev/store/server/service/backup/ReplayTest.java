@@ -16,6 +16,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.storage.DamageException;
 import dev.store.raft.v1.BackupManifest;
+import dev.store.raft.v1.BackupPosition;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.GrantLease;
@@ -81,17 +82,19 @@ class ReplayTest {
     }
 
     private Backups backups() {
-        return new Backups(
+        return Backups.open(
                 SettingsLoader.load(new SettingsSources(null, Map.of(), Map.of("backup.target", target.toString())))
                         .settings()
-                        .backup());
+                        .backup(),
+                false,
+                warnings::add);
     }
 
     private String keysAt(String moment) throws IOException {
         StringBuilder keys = new StringBuilder();
         try (Keyspace state = backups()
                         .find("shop", Moment.parse(moment))
-                        .run(Files.createTempDirectory(directory, ""), warnings::add)
+                        .run(Files.createTempDirectory(directory, ""))
                         .state();
                 KeyspaceView view = state.view();
                 KeyspaceView.KeyCursor cursor =
@@ -122,6 +125,7 @@ class ReplayTest {
                 .as("stamped by a clock that had jumped ahead")
                 .isEqualTo("ade");
         assertThat(warnings).singleElement().asString().contains("clock was wrong");
+        assertThatThrownBy(() -> keysAt("1970-01-01T00:00:45Z")).hasMessageContaining("any of the revisions 6 to 7");
     }
 
     @Test
@@ -134,32 +138,37 @@ class ReplayTest {
         assertThatThrownBy(() -> keysAt("1970-01-01T00:00:50Z")).hasMessageContaining("another state");
     }
 
+    private Continuity.Verdict continuity(RecordedLog of) throws IOException {
+        return new Continuity(of).check(archive, archive.catalog(), BackupPosition.getDefaultInstance());
+    }
+
     @Test
     void aLogThatWasRolledBackNeverContinuesTheBackup(@TempDir Path other) throws IOException {
-        Window window = archive.catalog().windows().get(0);
-        ForkCheck.require(archive, window, log);
+        assertThat(continuity(log)).isEqualTo(Continuity.Verdict.CONTINUES);
         try (RecordedLog fork = new RecordedLog(other)) {
             for (int i = 0; i < 8; i++) {
-                archive.delete(ForkCheck.MARKER);
                 fork.append(60_000 + i, false, put("f" + i, 0));
-                assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
-                        .hasMessageContaining("old disks");
+                assertThat(continuity(fork)).isEqualTo(Continuity.Verdict.FORKED);
             }
-            fork.purged = true;
-            assertThatThrownBy(() -> ForkCheck.require(archive, window, fork))
-                    .as("the marker outlasts the log")
-                    .hasMessageContaining(archive.path(ForkCheck.MARKER));
-            fork.purged = false;
             new ChangesUpload(archive, fork, "", 3).upload(fork.applied(), 70_000);
+            fork.purge();
+            assertThat(continuity(fork)).isEqualTo(Continuity.Verdict.UNKNOWN);
         }
         assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("another state");
     }
 
     @Test
     void theMarkerOfACopyDoesNotStopTheOriginal() throws IOException {
-        archive.write(ForkCheck.MARKER, new byte[0]);
-        ForkCheck.require(archive, archive.catalog().windows().get(0), log);
-        assertThat(target.resolve(archive.path(ForkCheck.MARKER))).doesNotExist();
+        archive.write("forked", new byte[0]);
+
+        assertThat(continuity(log)).isEqualTo(Continuity.Verdict.CONTINUES);
+    }
+
+    @Test
+    void anEmptiedLastObjectIsNotTakenForTheEnd() throws IOException {
+        Files.write(target.resolve(archive.path("changes-2-2-35000-6")), new byte[0]);
+
+        assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("entries 2 to 2 are missing");
     }
 
     @Test
@@ -173,7 +182,7 @@ class ReplayTest {
     @Test
     void anUnreadableObjectFailsTheListingAndAVanishedOneDoesNot() throws IOException {
         Files.createSymbolicLink(target.resolve(archive.path("part-9-1-0")), Path.of("deleted"));
-        assertThat(archive.catalog().windows()).hasSize(1);
+        assertThat(backups().list()).hasSize(1);
 
         Path loop = target.resolve(archive.path("part-9-1-1"));
         Files.createSymbolicLink(loop, loop);
@@ -188,7 +197,7 @@ class ReplayTest {
             try (StateRestore restore = new StateRestore(data)) {
                 Keyspace state = backups()
                         .find("shop", Moment.parse(revision))
-                        .run(restore.scratch(), warnings::add)
+                        .run(restore.scratch())
                         .state();
                 restore.install(state, "n1", new UUID(1, 1), Clock.systemUTC());
             }
@@ -219,10 +228,11 @@ class ReplayTest {
                 FeatureLevel.NEWEST + 1);
         assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("several histories");
         assertThatThrownBy(() ->
-                        backups().find("shop/new-1", Moment.parse("latest")).run(directory, warnings::add))
+                        backups().find("shop/new-1", Moment.parse("latest")).run(directory))
                 .hasMessageContaining("newer version");
         archive.delete("changes-1-1-21000-4");
-        assertThatThrownBy(() -> keysAt("latest")).hasMessageContaining("entries 1 to 1 are missing");
+        assertThatThrownBy(() -> backups().find("shop/new-0", Moment.parse("latest")))
+                .hasMessageContaining("entries 1 to 1 are missing");
     }
 
     @Test
@@ -237,6 +247,6 @@ class ReplayTest {
                             () -> SnapshotTransfer.upload(archive, copy, 50_000, BackupManifest.newBuilder(), () -> {}))
                     .isInstanceOf(DamageException.class);
         }
-        assertThat(archive.catalog().windows().get(0).snapshots()).hasSize(1);
+        assertThat(archive.catalog().snapshots()).hasSize(1);
     }
 }

@@ -203,7 +203,7 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
                     ErrorCode.TOO_LARGE,
                     "data keys: " + MAX_DATA_KEYS + " (expected: fewer; the keys cannot be rotated again)");
         }
-        KeyringRecord.Builder record = KeyringRecord.newBuilder();
+        KeyringRecord.Builder record = KeyringRecord.newBuilder().setMasterFingerprint(master.fingerprint());
         for (int i = 0; i < keyring.keys().size(); i++) {
             record.addWrappedKeys(keyring.keys()
                     .get(i)

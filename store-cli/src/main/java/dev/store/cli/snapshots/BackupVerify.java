@@ -1,0 +1,77 @@
+package dev.store.cli.snapshots;
+
+import dev.store.cli.command.Context;
+import dev.store.cli.command.Listing;
+import dev.store.cli.command.OfflineCommand;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code store backup verify} command: a restore drill that changes nothing. */
+@Command(
+        name = "verify",
+        header = "Prove that the backup can be restored, with its secrets.",
+        description = {
+            "Reads every object, restores one moment into TMPDIR, decrypts its secret entries, and deletes the result. It uploads nothing, and needs no cluster.",
+            "Exits with 1 if the backup is damaged or has a gap, and with 9 if a secret cannot be decrypted."
+        },
+        footer = {"", "Examples:", "  store backup verify --config /etc/store/store.yaml"})
+final class BackupVerify extends OfflineCommand {
+
+    @Option(
+            names = "--at",
+            paramLabel = "MOMENT",
+            order = 1,
+            description = "The moment to restore: a time with its zone, or a revision. Default: latest.")
+    String at = "latest";
+
+    @Mixin
+    final BackupOptions backup = new BackupOptions();
+
+    @Mixin
+    final HistoryOptions history = new HistoryOptions();
+
+    BackupVerify(Context context) {
+        super(context);
+    }
+
+    @Override
+    protected int run() throws IOException {
+        try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context))) {
+            backup.run(context, tool, "verify", history.request(at));
+            Listing<String[]> windows = BackupList.windows(this, tool);
+            if (!json()) {
+                windows.print("");
+            }
+            if (!tool.result("problems").isEmpty()) {
+                throw new LocalFailure(
+                        "BACKUP_DAMAGED",
+                        BackupRestore.title(tool) + " can be restored, but:\n  "
+                                + (tool.result("problems") + tool.result("incomplete"))
+                                        .strip()
+                                        .replace("\n", "\n  "),
+                        "`store backup now` makes the cluster check its backup, and repair what it can.",
+                        ExitCode.NO);
+            }
+            BackupRestore.requireComplete(tool, "All other data can be restored.");
+            long objects = Long.parseLong(tool.result("objects"));
+            long bytes = Long.parseLong(tool.result("bytes"));
+            long secrets = Long.parseLong(tool.result("secrets"));
+            if (json()) {
+                return windows.print("", document -> document.field("history", tool.result("history"))
+                        .field("revision", tool.revision())
+                        .field("objects", objects)
+                        .field("bytes", bytes)
+                        .field("secrets", secrets));
+            }
+            context.println("verified: read " + objects + " objects (" + Text.bytes(bytes) + "), restored "
+                    + BackupRestore.title(tool) + ", and decrypted "
+                    + Text.count(secrets, "secret entry", "secret entries"));
+            return ExitCode.OK;
+        }
+    }
+}

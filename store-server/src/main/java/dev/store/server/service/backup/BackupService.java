@@ -1,0 +1,152 @@
+package dev.store.server.service.backup;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.BackupNowRequest;
+import dev.store.api.v1.BackupNowResponse;
+import dev.store.api.v1.DiagnoseResponse;
+import dev.store.api.v1.StatusResponse;
+import dev.store.raft.FoundingId;
+import dev.store.raft.ReplicaInfo;
+import dev.store.raft.v1.BackupPosition;
+import dev.store.server.core.backup.BackupControl;
+import dev.store.server.core.grpc.UnaryResponses;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.peer.ClusterSurvey;
+import dev.store.server.core.peer.v1.BackupPeerGrpc;
+import dev.store.server.core.peer.v1.BackupPositionRequest;
+import dev.store.server.settings.ServerSettings;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a member's {@link BackupJob} with the maintenance service and with the other members. Thread-safe. */
+final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements BackupControl {
+
+    private static final long POSITION_TIMEOUT_SECONDS = 2;
+    private static final long SNAPSHOT_TIMEOUT_HOURS = 24;
+
+    private final ServerContext context;
+    private final PositionFile position;
+    private final BackupStatus status;
+    private final boolean drill;
+
+    /** Null if this member saves no backup. */
+    private final @Nullable BackupJob job;
+
+    BackupService(ServerContext context) {
+        ServerSettings settings = context.settings();
+        this.context = context;
+        this.position =
+                new PositionFile(settings.node().data(), settings.backup().target());
+        this.status = new BackupStatus(settings.backup(), BackupClock.SYSTEM);
+        this.drill = settings.backup().isEnabled()
+                && Files.exists(settings.node().data().resolve(PositionFile.DRILL));
+        this.job = settings.backup().isEnabled() && !drill
+                ? new BackupJob(context.replica(), settings, status, position, this::askLeader)
+                : null;
+    }
+
+    Optional<BackupJob> job() {
+        return Optional.ofNullable(job);
+    }
+
+    List<String> problems() {
+        if (drill) {
+            return List.of("backup: " + whyNoJob());
+        }
+        return job == null ? List.of() : status.problems();
+    }
+
+    private String whyNoJob() {
+        return drill
+                ? "the node was restored with --drill, and uploads nothing; to change that, delete "
+                        + PositionFile.DRILL + " in its data directory and restart it"
+                : "backup.target is not set";
+    }
+
+    void measure(MetricsCollector metrics) {
+        if (job != null) {
+            status.measure(metrics);
+        }
+    }
+
+    @Override
+    public StatusResponse withHistory(StatusResponse response) {
+        FoundingId founding = context.replica().backupSource().founding();
+        if (!founding.isFinal()) {
+            return response;
+        }
+        String trunk = context.settings().cluster().name() + "/" + founding;
+        BackupPosition known = position.get(trunk);
+        return response.toBuilder()
+                .setHistory(known.getHistory().isEmpty() ? trunk : known.getHistory())
+                .setParentHistory(known.getLedger().getParent())
+                .build();
+    }
+
+    @Override
+    public DiagnoseResponse withReport(DiagnoseResponse response) {
+        return job == null
+                ? response
+                : response.toBuilder().setBackup(status.report()).build();
+    }
+
+    @Override
+    public CompletableFuture<BackupNowResponse> saveNow(BackupNowRequest request) {
+        CompletableFuture<BackupNowResponse> saved = context.replica().isLeader()
+                ? saveHere(request)
+                : ClusterSurvey.adapt(BackupPeerGrpc.newFutureStub(leader())
+                                .withDeadlineAfter(SNAPSHOT_TIMEOUT_HOURS, TimeUnit.HOURS)
+                                .backupNow(request))
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(GrpcErrors.fromGrpc(failure)));
+        return saved.thenApply(response ->
+                response.toBuilder().setHeader(context.headers().now()).build());
+    }
+
+    private CompletableFuture<BackupNowResponse> saveHere(BackupNowRequest request) {
+        if (job == null) {
+            throw new StoreException(ErrorCode.BACKUP_FAILED, "the leader saves no continuous backup: " + whyNoJob());
+        }
+        return job.saveNow(request.getAcceptGaps());
+    }
+
+    /** Empty if the leader does not respond, runs an older version or has saved nothing. The doctor then misses a recent check. */
+    private Optional<BackupPosition> askLeader() {
+        try {
+            return Optional.of(BackupPeerGrpc.newBlockingStub(leader())
+                            .withDeadlineAfter(POSITION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                            .position(BackupPositionRequest.getDefaultInstance()))
+                    .filter(leader -> !leader.getNewest().isEmpty());
+        } catch (StoreException | StatusRuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Channel leader() {
+        ReplicaInfo info = context.replica().info();
+        return info.members().stream()
+                .filter(member -> member.name().equals(info.leader()))
+                .map(member -> context.members().channel(member.clientEndpoint()))
+                .findFirst()
+                .orElseThrow(() -> new StoreException(ErrorCode.NO_LEADER, "no leader is known"));
+    }
+
+    @Override
+    public void position(BackupPositionRequest request, StreamObserver<BackupPosition> call) {
+        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(status.published()));
+    }
+
+    @Override
+    public void backupNow(BackupNowRequest request, StreamObserver<BackupNowResponse> call) {
+        UnaryResponses.respond(call, () -> saveHere(request));
+    }
+}
