@@ -99,7 +99,13 @@ record BackupChecks(ClusterProbe cluster, DoctorReport report) {
         } else if (backup.getAllCheckedMs() < backup.getLatestCheckedMs()) {
             checked(probe, "reread the objects of the latest moment", backup.getLatestCheckedMs());
         }
-        if (backup.getAllCheckedMs() > 0) {
+        if (backup.getAllCheckedMs() > 0 && !isWithin(probe, backup.getAllCheckedMs(), REREAD_MILLIS)) {
+            report.warn(
+                    BACKUPS,
+                    "the leader has not finished rereading the backup for two days, and deletes nothing until then",
+                    "Use a faster target, or keep fewer snapshots.",
+                    probe.name());
+        } else if (backup.getAllCheckedMs() > 0) {
             checked(
                     probe,
                     "reread all " + backup.getCheckedObjects() + " objects (" + Text.bytes(backup.getCheckedBytes())

@@ -48,6 +48,6 @@ class MethodsTest {
                     .isEqualTo(response.getClass());
             paths.add(method.path());
         }
-        assertThat(paths).hasSize(34).doesNotHaveDuplicates();
+        assertThat(paths).hasSize(35).doesNotHaveDuplicates();
     }
 }

@@ -2,7 +2,9 @@ package dev.store.server.service.backup;
 
 import dev.store.raft.v1.BackupLedger;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -12,6 +14,9 @@ import java.util.function.Consumer;
  * @param history the directory in the target, see {@link Histories}
  */
 record Archive(Target target, Envelope envelope, String history) {
+
+    /** After this many refused deletions, the target probably refuses all. */
+    private static final int MAX_REFUSALS = 100;
 
     /** Writes an object, and reads it back. Returns the stored size. */
     int write(String name, byte[] content) throws IOException {
@@ -63,6 +68,25 @@ record Archive(Target target, Envelope envelope, String history) {
 
     void delete(String name) throws IOException {
         target.delete(path(name));
+    }
+
+    /** Deletes objects in order. A refusal is thrown at the end, so that one locked object does not keep all later ones. */
+    void deleteAll(List<String> names, Step beforeEach) throws IOException {
+        List<IOException> refusals = new ArrayList<>();
+        for (String name : names) {
+            beforeEach.run();
+            try {
+                delete(name);
+            } catch (IOException e) {
+                refusals.add(e);
+                if (!RetryingTarget.isLasting(e) || refusals.size() == MAX_REFUSALS) {
+                    throw e;
+                }
+            }
+        }
+        if (!refusals.isEmpty()) {
+            throw refusals.get(0);
+        }
     }
 
     Catalog catalog() throws IOException {

@@ -64,6 +64,9 @@ final class Archiver {
     /** Counts the listings that showed another backup than the one that this leader had written to. */
     private int replacements;
 
+    /** The damage that the last {@link #reload} has dealt with. */
+    private Map<String, String> listedDamage = Map.of();
+
     private boolean snapshotWanted;
     private long reloadAtNanos;
     private long savedAtNanos;
@@ -98,7 +101,9 @@ final class Archiver {
             reload();
         }
         saveChangesIfDue();
-        if (clock.isPast(snapshotNotBeforeNanos) && isSnapshotDue()) {
+        if (!isSnapshotDue()) {
+            status.succeeded(Task.SNAPSHOT);
+        } else if (clock.isPast(snapshotNotBeforeNanos)) {
             attempt(Task.SNAPSHOT, this::saveSnapshot);
         }
         attempt(Task.CHECK, this::check);
@@ -108,8 +113,8 @@ final class Archiver {
     BackupNowResponse.Builder saveNow(boolean acceptGaps) throws IOException {
         reload();
         SnapshotName saved = saveSnapshot();
-        scrub.restart();
-        check();
+        scrub.request();
+        attempt(Task.CHECK, this::check);
         Window latest = history.coverage()
                 .latest()
                 .filter(window -> window.snapshots().contains(saved))
@@ -145,6 +150,7 @@ final class Archiver {
         long lastIndex = coverage.catalog().lastIndex();
         changes = lastIndex < 0 ? null : changesFrom(lastIndex + 1);
         coverage.latest().ifPresentOrElse(this::continueFrom, () -> base = null);
+        listedDamage = coverage.ledger().getDamagedMap();
         status.listed(coverage);
         reloadAtNanos = clock.after(settings.interval()
                 .multipliedBy(2)
@@ -209,16 +215,21 @@ final class Archiver {
     }
 
     private void check() throws IOException {
-        Map<String, String> damaged = history.coverage().ledger().getDamagedMap();
         Optional<Retention> verified =
                 scrub.step(() -> Retention.of(history.coverage(), settings, clock.since(savedAtNanos)));
         if (verified.isPresent()) {
             status.succeeded(Task.CHECK);
-        }
-        if (!damaged.equals(history.coverage().ledger().getDamagedMap())) {
-            reload();
-        } else if (verified.isPresent()) {
             attempt(Task.RETENTION, () -> expire(verified.get()));
+        }
+        // Damage to older moments waits for a listing, because there can be thousands of such objects.
+        boolean urgent = base != null
+                && history.coverage()
+                        .latest()
+                        .filter(window -> window.snapshots().contains(base))
+                        .isEmpty();
+        if ((urgent || verified.isPresent())
+                && !listedDamage.equals(history.coverage().ledger().getDamagedMap())) {
+            reload();
         }
     }
 
@@ -250,10 +261,7 @@ final class Archiver {
                 reason);
         int seen = replacements;
         try {
-            for (String name : names) {
-                betweenObjects(seen);
-                history.archive().delete(name);
-            }
+            retrying(Task.RETENTION, () -> betweenObjects(seen)).deleteAll(names, () -> betweenObjects(seen));
         } finally {
             reloadAtNanos = clock.nanos();
         }
@@ -334,8 +342,8 @@ final class Archiver {
 
     private SnapshotName saveSnapshot() throws IOException {
         long startNanos = clock.nanos();
-        attempt(Task.RETENTION, this::deleteAbandoned);
         try {
+            attempt(Task.SNAPSHOT, this::deleteAbandoned);
             SnapshotName saved = uploadSnapshot();
             saved(saved.name());
             base = saved;
@@ -352,7 +360,7 @@ final class Archiver {
                     clock.since(startNanos).toMillis());
             status.succeeded(Task.SNAPSHOT);
             if (status.report().getLatestCheckedMs() == 0) {
-                scrub.restart();
+                scrub.request();
             }
             return saved;
         } finally {
@@ -368,6 +376,7 @@ final class Archiver {
             Catalog catalog = history.archive().catalog();
             if (catalog.unfinishedSnapshots().anyMatch(failed::equals)) {
                 delete(catalog.parts(failed.partPrefix()).toList(), "their upload has failed");
+                status.succeeded(Task.RETENTION);
             }
         }
     }
@@ -382,14 +391,9 @@ final class Archiver {
                 changes = changesFrom(state.index() + 1);
             }
             int seen = replacements;
-            Archive archive = history.archive();
-            Target target = new RetryingTarget(archive.target(), clock, failure -> {
-                status.failed(Task.SNAPSHOT, failure);
-                betweenParts(seen);
-            });
             abandoned = new SnapshotName(state.index(), timeMs, 0, 0);
             SnapshotName saved = SnapshotTransfer.upload(
-                    new Archive(target, archive.envelope(), archive.history()),
+                    retrying(Task.SNAPSHOT, () -> betweenParts(seen)),
                     state,
                     timeMs,
                     term.manifest(),
@@ -397,6 +401,16 @@ final class Archiver {
             abandoned = null;
             return saved;
         }
+    }
+
+    /** The history, for a long task that reports each failure and goes on. */
+    private Archive retrying(Task task, Step beforeRetry) {
+        Archive archive = history.archive();
+        Target target = new RetryingTarget(archive.target(), clock, failure -> {
+            status.failed(task, failure);
+            beforeRetry.run();
+        });
+        return new Archive(target, archive.envelope(), archive.history());
     }
 
     private void betweenParts(int seenReplacements) throws IOException {

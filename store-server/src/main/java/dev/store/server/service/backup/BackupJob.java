@@ -103,7 +103,8 @@ final class BackupJob {
                 step(waiting);
             } catch (IOException | RuntimeException e) {
                 status.failed(replica.isLeader() ? BackupStatus.Task.CHANGES : BackupStatus.Task.VOTER, e);
-                failure = new StoreException(ErrorCode.BACKUP_FAILED, "no snapshot was saved: " + Failures.describe(e));
+                failure = new StoreException(
+                        ErrorCode.BACKUP_FAILED, "cannot save and verify a snapshot: " + Failures.describe(e));
                 pause = RETRY;
             }
             for (Request request : waiting) {

@@ -123,7 +123,7 @@ final class BackupStatus {
     }
 
     void succeeded(Task task) {
-        if (task == Task.CHANGES || task == Task.SNAPSHOT) {
+        if (task == Task.CHANGES) {
             progressNanos = clock.nanos();
         }
         if (failures.remove(task) != null) {

@@ -24,8 +24,8 @@ final class Catalog {
     /** Starts the name of a ledger. A number follows, and the highest one counts. */
     static final String LEDGER = "ledger-";
 
-    /** With this object, earlier versions stopped the backup of a cluster that was started on old disks. */
-    private static final String FORKED = "forked";
+    /** Marks a history that a cluster has left. No version continues it without an entry that matches its log. */
+    static final String FORKED = "forked";
 
     private static final int MAX_OBJECTS = 1_000_000;
     private static final int MAX_PARTS = 1 << 20;

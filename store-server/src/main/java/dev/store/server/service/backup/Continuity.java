@@ -55,13 +55,15 @@ final class Continuity {
                 && catalog.lastIndex() <= known.getIndex()) {
             return Verdict.CONTINUES;
         }
+        boolean matched = false;
         for (ChangesName object : newest(objects)) {
             Verdict verdict = compare(archive, object);
             if (verdict == Verdict.FORKED || (verdict == Verdict.CONTINUES && object.last() == catalog.lastIndex())) {
                 return verdict;
             }
+            matched |= verdict == Verdict.CONTINUES;
         }
-        return compareTimes(catalog);
+        return catalog.isMarkedAsForked() && !matched ? Verdict.UNKNOWN : compareTimes(catalog);
     }
 
     /** Objects overlap after a leader change, but also if a copy of this cluster runs beside it. */
@@ -112,7 +114,7 @@ final class Continuity {
     /** An entry that was written after the last object cannot be the one that the history has at its index. */
     private Verdict compareTimes(Catalog catalog) throws IOException {
         AtomicReference<BackupEntry> found = new AtomicReference<>();
-        if (catalog.isMarkedAsForked() || !readLast(catalog.lastIndex(), catalog.lastIndex(), found)) {
+        if (!readLast(catalog.lastIndex(), catalog.lastIndex(), found)) {
             return Verdict.UNKNOWN;
         }
         BackupEntry own = found.get();

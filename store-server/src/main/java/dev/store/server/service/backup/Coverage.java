@@ -166,10 +166,20 @@ final class Coverage {
         return holes;
     }
 
+    /** The snapshot at which the changes begin, for a history without a ledger. Older ones are single moments that were kept. */
+    Optional<SnapshotName> floor() {
+        long index = catalog.changes().stream()
+                .mapToLong(ChangesName::last)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        return windows.stream().map(Window::oldest).reduce((older, newer) -> newer.index() <= index ? newer : older);
+    }
+
     /** Describes the revisions before the last window that should be restorable, but are not. */
     List<String> gaps() {
         List<String> gaps = new ArrayList<>();
-        long next = ledger.getBeganMs() == 0 ? Long.MAX_VALUE : ledger.getFromRevision();
+        long next =
+                ledger.getBeganMs() == 0 ? floor().map(SnapshotName::revision).orElse(0L) : ledger.getFromRevision();
         for (Window window : windows) {
             if (window.oldest().revision() > next) {
                 gaps.add("revisions " + next + " to " + (window.oldest().revision() - 1) + " cannot be restored");

@@ -129,6 +129,10 @@ final class OwnHistory {
     private void branch(String from, String reason) throws IOException {
         String history = trunk + "."
                 + (branches().stream().mapToInt(Histories::branch).reduce(Histories.branch(from), Math::max) + 1);
+        Archive left = context.archive(from);
+        if (left.target().get(left.path(Catalog.FORKED)) == null) {
+            left.write(Catalog.FORKED, new byte[0]);
+        }
         BackupLedger.Builder ledger = BackupLedger.newBuilder().setParent(from);
         notice(ledger, from + " " + reason + "; it is kept, and the backup continues as " + history);
         savedLedger = Optional.empty();
@@ -144,7 +148,7 @@ final class OwnHistory {
         Coverage listed =
                 new Coverage(archive, catalog, ledger.build(), context.clock().millis());
         if (ledger.getBeganMs() == 0) {
-            listed.latest().ifPresent(window -> keepFrom(ledger.setBeganMs(listed.beganMs()), window.oldest()));
+            listed.floor().ifPresent(floor -> keepFrom(ledger.setBeganMs(listed.beganMs()), floor));
         }
         coverage = listed.with(ledger.build());
         remember(newest);

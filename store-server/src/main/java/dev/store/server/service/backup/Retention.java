@@ -11,13 +11,15 @@ import java.util.stream.Stream;
  * since. The caller deletes nothing before it has read all objects that stay.
  *
  * @param anchor the newest usable snapshot that is older than the retention. It and the later changes replace all that came before
- * @param kept the snapshots that stay at any age
+ * @param kept the snapshots that stay at any age. A damaged one does not count, but stays too, because its fault may end
  */
 record Retention(Coverage coverage, Optional<SnapshotName> anchor, List<SnapshotName> kept) {
 
     /** @param sinceLastMark measured with a monotonic clock; it lets a full target, which gets no new marks, become free */
     static Retention of(Coverage coverage, BackupSettings settings, Duration sinceLastMark) {
         List<SnapshotName> usable = coverage.snapshots();
+        List<SnapshotName> listed = coverage.catalog().snapshots();
+        int surplus = usable.size() - settings.keepSnapshots();
         Timeline timeline = coverage.timeline();
         return new Retention(
                 coverage,
@@ -26,7 +28,7 @@ record Retention(Coverage coverage, Optional<SnapshotName> anchor, List<Snapshot
                                 .filter(snapshot ->
                                         timeline.trusts(snapshot.mark()) && !horizon.isBefore(snapshot.mark()))
                                 .reduce((older, newer) -> newer)),
-                usable.subList(Math.max(0, usable.size() - settings.keepSnapshots()), usable.size()));
+                listed.subList(surplus < 0 ? 0 : listed.indexOf(usable.get(surplus)), listed.size()));
     }
 
     /** The objects that stay and that a restore may read. */

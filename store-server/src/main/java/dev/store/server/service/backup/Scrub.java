@@ -44,6 +44,9 @@ final class Scrub {
     /** The objects that this pass has read. */
     private final Set<String> read = new HashSet<>();
 
+    /** Whether the next pass follows this one at once. */
+    private boolean repeat;
+
     private long readBytes;
     private int failedAttempts;
     private String lastIntact = "";
@@ -63,6 +66,12 @@ final class Scrub {
         readBytes = 0;
         passAtNanos = clock.nanos();
         resumeAtNanos = passAtNanos;
+    }
+
+    /** Makes a pass due. One that has begun finishes first, or frequent calls would keep the retention from ever running. */
+    void request() {
+        repeat = !read.isEmpty();
+        passAtNanos = clock.nanos();
     }
 
     /** Makes the next step read an object. */
@@ -111,8 +120,11 @@ final class Scrub {
                 // Deletions wait for the end of a pass.
                 context.settings().retention().dividedBy(4)));
         restart();
-        passAtNanos =
-                clock.after(Collections.max(List.of(pause, context.settings().interval())));
+        passAtNanos = clock.after(
+                repeat
+                        ? Duration.ZERO
+                        : Collections.max(List.of(pause, context.settings().interval())));
+        repeat = false;
     }
 
     /** Returns whether the queue is empty. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,33 @@ class ArchiverTest {
         assertThat(target.paths("snapshot.*")).hasSize(1);
         assertThat(backup.status().problems()).isEmpty();
         assertThat(verify()).isEmpty();
+    }
+
+    @Test
+    void aKeptSnapshotOutlastsAReadErrorAndDeletionsOutlastAFailure() throws IOException {
+        start(Map.of("backup.retention", "10s"));
+        target.unreadable.add(last("part.*"));
+        backup.archiver.saveNow(false);
+        String expired = last("changes-2-2-.*");
+        AtomicInteger failures = new AtomicInteger(3);
+        target.failing = path ->
+                path.equals(expired) && target.paths("changes-1-1-.*").isEmpty() && failures.getAndDecrement() > 0;
+        backup.awaitCheck();
+        target.unreadable.clear();
+        backup.awaitCheck();
+
+        assertThat(failures).hasNegativeValue();
+        assertThat(windows()).containsExactly("1-1", "4-4");
+        assertThat(backup.status().problems()).isEmpty();
+    }
+
+    @Test
+    void aGapIsFoundWithoutALedger() throws IOException {
+        start(Map.of());
+        backup.archiver.saveNow(false);
+        target.paths("(ledger|changes-2-2)-.*").forEach(target.objects::remove);
+
+        assertThat(verify()).containsExactly("revisions 3 to 3 cannot be restored");
     }
 
     @Test

@@ -51,7 +51,7 @@ class CatalogTest {
 
         catalog = catalog(names + " snapshot-22-135-19-0");
         assertThat(catalog.windows()).extracting(Window::lastRevision).containsExactly(11L, 21L);
-        assertThat(catalog.problems()).isEmpty();
+        assertThat(catalog.problems()).containsExactly("revisions 12 to 18 cannot be restored");
     }
 
     @Test
