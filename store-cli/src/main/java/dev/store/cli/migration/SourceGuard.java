@@ -24,6 +24,11 @@ final class SourceGuard {
     private final boolean allowsDeletions;
     private boolean allowsOtherSource;
 
+    /** The largest size of the copy in this run, and the entries lost since. Unlike the peak, these include keys on long leases. */
+    private long largest;
+
+    private long lostSinceLargest;
+
     /** The number of deletions that are held back, since when, and when it last grew. */
     private int held;
 
@@ -105,9 +110,12 @@ final class SourceGuard {
         if (lost > 0 && sourceIsEmpty) {
             throw cleared("the source has no data any more, or hides it from this credential");
         }
-        if (isMost(lost, mirror.keys().size())) {
-            throw cleared("the source no longer has " + lost + " of the "
-                    + mirror.keys().size() + " copied entries, or hides them");
+        long size = mirror.keys().size();
+        lostSinceLargest = lost + (size >= largest ? 0 : Math.min(lostSinceLargest, largest - size));
+        largest = Math.max(largest, size);
+        if (isMost(lost, size) || (lost > 0 && isMost(lostSinceLargest, largest))) {
+            throw cleared("the source no longer has " + lostSinceLargest + " of the " + largest
+                    + " copied entries, or hides them");
         }
         if (lost > 0 && isMost(peak - durableLeft, peak)) {
             throw cleared("the source has shrunk from " + peak + " to " + durableLeft + " entries");

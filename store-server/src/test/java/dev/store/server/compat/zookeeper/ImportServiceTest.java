@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.CheckImportRequest;
 import dev.store.api.v1.ImportBatch;
+import dev.store.api.v1.ImportLimit;
 import dev.store.api.v1.ImportRequest;
 import dev.store.api.v1.ImportScope;
 import dev.store.api.v1.ImportedLease;
@@ -126,6 +128,22 @@ class ImportServiceTest {
         assertThat(client.exists("/live", false)).isEqualTo(before);
         assertThat(client.create("/live/n", "", CreateMode.PERSISTENT_SEQUENTIAL))
                 .isEqualTo("/live/n0000000008");
+    }
+
+    @Test
+    void aCheckReportsTheMemoryOfZnodesAndWritesNothing() throws Exception {
+        ImportBatch.Builder batch = ImportBatch.newBuilder()
+                .setScope(ImportScope.newBuilder().setZnode("/big"))
+                .setSourceRevision(ZXID)
+                .addZnodes(node("/big").setData(ByteString.copyFrom(new byte[100_000])));
+
+        ImportLimit memory = imports.check(
+                        CheckImportRequest.newBuilder().setBatch(batch).build())
+                .getLimits(0);
+
+        assertThat(memory.getNeeded()).isBetween(100_400L, 101_000L);
+        assertThat(memory.getFree()).isBetween(1L, Runtime.getRuntime().maxMemory() / 4);
+        assertThat(client.exists("/big", false)).isNull();
     }
 
     @Test

@@ -296,6 +296,21 @@ class MigrationIT {
     }
 
     @Test
+    void followAddsUpSlowDeletionsOfKeysOnLongLeases() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                Client target = target("etcd")) {
+            IntStream.range(0, 3).forEach(i -> source.putWithLease("etcd/slow/" + i, 86_400));
+            Running migration = follow(migrate("etcd", "etcd/slow/"));
+            source.delete("etcd/slow/0");
+            awaitEqual(migration, source, target, "etcd/slow/");
+            source.delete("etcd/slow/1");
+
+            assertThat(migration.end().exitCode()).as(migration.printed()).isEqualTo(5);
+            assertThat(target.read("etcd/slow/")).hasSize(2);
+        }
+    }
+
+    @Test
     void deletionsAddUpOverRunsAndARewriteOfTheSameValueIsAChange() {
         try (Client source = source("etcd");
                 Client target = target("etcd")) {
