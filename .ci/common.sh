@@ -49,6 +49,7 @@ is_installed() {
   case $1 in
     javac) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1) =~ javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)) ;;
     go) [[ $(go version) =~ go1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ;;
+    clickhouse-server) [ -x /usr/sbin/clickhouse-server ] ;;
     postgresql) compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
     python3-*) dpkg -s "$1" ;;
     *) command -v "$1" ;;
@@ -106,8 +107,19 @@ need() {
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$EUID" != 0 ] || ! is_installed apt-get; then fail "install these Debian packages or their equivalents: ${missing[*]}"; fi
   apt-get update -qq
-  apt-get install -y -qq --no-install-recommends "${missing[@]}"
+  install_without_services "${missing[@]}"
 }
+
+# Debian starts a package's server unless this policy script forbids it. The tests start their own. A machine's own policy stays.
+install_without_services() (
+  policy=/usr/sbin/policy-rc.d
+  if [ ! -e "$policy" ]; then
+    trap 'rm -f "$policy"' EXIT
+    printf '#!/bin/sh\nexit 101\n' >"$policy"
+    chmod +x "$policy"
+  fi
+  apt-get install -y -qq --no-install-recommends "$@"
+)
 
 # Prints the programs that the stages $1... of .ci/run need.
 programs_of() {
@@ -121,7 +133,7 @@ programs_of() {
       essential | clients | e2e) echo gcc git go micromamba pgrep ;;&
       essential | faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
       compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
-      compat) echo micromamba patroni postgresql python3-consul python3-etcd3 ;;
+      compat) echo clickhouse-server micromamba patroni postgresql python3-consul python3-etcd3 ;;
       kubernetes) echo micromamba promtool ;;
       e2e) echo adduser deb-systemd-helper ;;
       report) echo git python3 ;;

@@ -145,7 +145,7 @@ final class ControlPlane {
     }
 
     /** The tests use made-up pod addresses, which must not lead to real hosts. */
-    private static void requireOnlyLoopback() throws IOException {
+    static void requireOnlyLoopback() throws IOException {
         for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
             if (!device.isLoopback()) {
                 throw new HarnessException("found the network interface " + device.getName()

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /** A seeded random sequence of requests about a few keys and sessions. It compares each response, and the keys after each write. */
 final class RandomKeyRequests {
-    private static final List<String> KEYS = List.of("~a", "~ab", "~a/", "~a/x", "~a/y/z", "~b", "~b/x");
+    static final List<String> KEYS = List.of("~a", "~ab", "~a/", "~a/x", "~a/y/z", "~b", "~b/x");
     private static final List<String> PREFIXES = List.of("~", "~a", "~a/", "~a/y", "~b/", "~c");
     private static final List<String> VERBS =
             List.of(("set set set cas lock lock unlock get get-tree get-tree check-index "

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A real etcd cluster of one member, on loopback. */
-final class RealEtcd implements AutoCloseable {
+public final class RealEtcd implements AutoCloseable {
     private final PeerProcess process;
     private final EtcdConnection connection;
 
@@ -18,7 +18,7 @@ final class RealEtcd implements AutoCloseable {
     }
 
     /** Starts etcd with its data and log in a directory, and waits until it serves requests. */
-    static RealEtcd start(Path directory, String... flags) {
+    public static RealEtcd start(Path directory, String... flags) {
         String endpoint = "127.0.0.1:" + Ports.free();
         String peerUrl = "http://127.0.0.1:" + Ports.free();
         List<String> command = new ArrayList<>(List.of(
@@ -37,6 +37,10 @@ final class RealEtcd implements AutoCloseable {
         EtcdConnection connection = new EtcdConnection(endpoint);
         process.awaitReady(connection::isHealthy);
         return new RealEtcd(process, connection);
+    }
+
+    public String endpoint() {
+        return connection.endpoint();
     }
 
     EtcdConnection connection() {

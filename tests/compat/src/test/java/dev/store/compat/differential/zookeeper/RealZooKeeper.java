@@ -11,13 +11,18 @@ import java.util.List;
 import java.util.Map;
 
 /** A real standalone ZooKeeper on loopback, with TTL nodes, the scheme x509 and all four-letter words enabled. */
-final class RealZooKeeper implements AutoCloseable {
+public final class RealZooKeeper implements AutoCloseable {
     private final PeerProcess process;
     private final int port;
 
     private RealZooKeeper(PeerProcess process, int port) {
         this.process = process;
         this.port = port;
+    }
+
+    /** Starts a ZooKeeper that deletes expired nodes promptly. */
+    public static RealZooKeeper start(Path directory) {
+        return start(directory, Timing.FAST);
     }
 
     /** Starts ZooKeeper with its files in a new directory, and waits until it serves requests. */
@@ -55,6 +60,10 @@ final class RealZooKeeper implements AutoCloseable {
 
     static boolean isServing(int port) {
         return Connection.ask(port, "srvr").contains("Mode: ");
+    }
+
+    public String endpoint() {
+        return "127.0.0.1:" + port;
     }
 
     Server server() {
