@@ -28,7 +28,7 @@ final class Consents {
 
     /** Whether all that a comparison has left out is accepted. */
     boolean cover(Tally tally) {
-        return (incomplete || tally.count(Finding.OMITTED) == 0)
+        return (incomplete || tally.withCatalog(part -> part.count(Finding.OMITTED)) == 0)
                 && (lostLeases || tally.count(Finding.LOST_LEASE) == 0);
     }
 

@@ -2,31 +2,21 @@ package dev.store.cli.migration;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonReader;
 import com.google.protobuf.ByteString;
-import dev.store.api.tls.TlsFiles;
 import dev.store.api.v1.MembersRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URL;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads Consul's keys with GET requests. Consul has neither pages nor a stream of changes, so each scan is one response. */
 final class ConsulSource implements Source {
@@ -34,32 +24,53 @@ final class ConsulSource implements Source {
     private static final int KEY_BYTES = 4_082;
 
     private static final int VALUE_BYTES = 512 * 1024;
-    private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
     private static final String GLOBAL_MANAGEMENT = "00000000-0000-0000-0000-000000000001";
 
     private final Server server;
+    private final ConsulApi api;
     private final String keysPath;
     private String scanIndex = "";
+    private @Nullable CatalogMigration catalog;
+    private String catalogNote = "The catalog is not copied; --catalog adds its nodes without an agent.";
 
     ConsulSource(Server server, String prefix) {
         if (prefix.startsWith("/")) {
             throw new IllegalArgumentException("--prefix: Consul's keys do not begin with a slash");
         }
         this.server = server;
-        this.keysPath = "kv/" + encode(prefix);
+        this.api = new ConsulApi(() -> server, "");
+        this.keysPath = "kv/" + ConsulApi.encode(prefix);
     }
 
-    private static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8)
-                .replace("+", "%20")
-                .replace("%2F", "/");
+    /**
+     * Adds the catalog to the migration, unless ACLs hide it. A token for keys alone is enough for a run that does not ask for it.
+     *
+     * @param required whether a hidden catalog is an error
+     */
+    void includeCatalog(boolean required, Function<Catalog, CatalogMigration> migration) {
+        Catalog own = new Catalog(api);
+        if (!own.isHidden()) {
+            catalog = migration.apply(own);
+            catalogNote =
+                    "The catalog's nodes without an agent are copied with their services and checks, and get higher indexes.";
+        } else if (required) {
+            throw server.denied("its ACLs hide nodes or services, which --catalog must read");
+        } else {
+            catalogNote =
+                    "Warning: the catalog is not copied, because Consul's ACLs hide nodes or services from this token.";
+        }
+    }
+
+    @Override
+    public @Nullable CatalogMigration catalog() {
+        return catalog;
     }
 
     @Override
     public boolean isStore(BlockingClient store) {
-        String leader = get("status/leader", server.timeoutMillis(), response -> {
-            requireOk(response);
-            return text(response);
+        String leader = api.send("status/leader", server.timeoutMillis(), response -> {
+            api.requireOk(response);
+            return ConsulApi.text(response);
         });
         return store.unary(Methods.members(), MembersRequest.getDefaultInstance()).getMembersList().stream()
                 .anyMatch(member -> leader.equals("\"" + member.getRaftEndpoint() + "\""));
@@ -68,8 +79,9 @@ final class ConsulSource implements Source {
     @Override
     public List<String> notes() {
         List<String> notes = new ArrayList<>(List.of(
-                "Not copied: sessions and locks, services, nodes and checks, ACLs, prepared queries and Connect."));
-        String token = get("acl/token/self", server.bulkTimeoutMillis(), ConsulSource::text);
+                "Not copied: sessions and locks, the services and checks of agents, ACLs, prepared queries and Connect.",
+                catalogNote));
+        String token = api.get("acl/token/self", ConsulApi::text);
         if (!token.contains("ACL support disabled") && !token.contains(GLOBAL_MANAGEMENT)) {
             notes.add(
                     "Warning: without a management token, Consul may hide keys and not say so. Check the number of keys.");
@@ -80,27 +92,20 @@ final class ConsulSource implements Source {
     /** The index of a prefix falls when Consul drops a tombstone. That of an unused prefix is the index of all keys, and never falls. */
     @Override
     public Source.Position position() {
-        String index =
-                get(keysPath + ".store-migrate-unused/?keys&consistent", server.bulkTimeoutMillis(), this::index);
+        String index = api.get(keysPath + ".store-migrate-unused/?keys&consistent", api::index);
         return new Source.Position(server.address().toString(), "", Long.parseLong(index));
     }
 
     @Override
     public void scan(Source.Sink sink) {
-        scanIndex = get(keysPath + "?recurse&consistent", server.bulkTimeoutMillis(), response -> {
-            String index = index(response);
-            if ("true".equals(response.getHeaderField("X-Consul-Results-Filtered-By-ACLs"))) {
+        scanIndex = api.get(keysPath + "?recurse&consistent", response -> {
+            String index = api.index(response);
+            if (ConsulApi.isFiltered(response)) {
                 sink.omit(Input.bytes("some keys"), "Consul's ACLs hide them from this token");
             }
             if (response.getResponseCode() == HttpURLConnection.HTTP_OK) {
-                JsonReader keys =
-                        new JsonReader(new InputStreamReader(response.getInputStream(), StandardCharsets.UTF_8));
                 Map<String, Boolean> deletingSessions = new HashMap<>();
-                keys.beginArray();
-                while (keys.hasNext()) {
-                    deliver(JsonParser.parseReader(keys).getAsJsonObject(), deletingSessions, sink);
-                }
-                keys.endArray();
+                api.forEach(response, key -> deliver(key, deletingSessions, sink));
             }
             return index;
         });
@@ -146,9 +151,9 @@ final class ConsulSource implements Source {
 
     /** The keys of other sessions outlive them, and so are persistent data. */
     private boolean deletesItsKeys(String session) {
-        return get("session/info/" + encode(session), server.bulkTimeoutMillis(), response -> {
-            requireOk(response);
-            return JsonParser.parseString(text(response)) instanceof JsonArray found
+        return api.get("session/info/" + ConsulApi.encode(session), response -> {
+            api.requireOk(response);
+            return JsonParser.parseString(ConsulApi.text(response)) instanceof JsonArray found
                     && !found.isEmpty()
                     && field(found.get(0).getAsJsonObject(), "Behavior").equals("delete");
         });
@@ -156,68 +161,12 @@ final class ConsulSource implements Source {
 
     @Override
     public void follow(Source.ChangeSink sink) {
-        String query = keysPath + "?keys&separator=/&wait=3s&index=" + encode(scanIndex);
+        String query = keysPath + "?keys&separator=/&wait=3s&index=" + ConsulApi.encode(scanIndex);
         String index;
         do {
             sink.flush();
-            index = get(query, server.bulkTimeoutMillis(), this::index);
-        } while (index.equals(scanIndex));
-    }
-
-    /** The status 404 means "no keys" only if it comes from Consul, which then sends an index. */
-    private String index(HttpURLConnection response) throws IOException {
-        if (response.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
-            requireOk(response);
-        }
-        String index = response.getHeaderField("X-Consul-Index");
-        if (index == null || !index.matches("[0-9]{1,18}")) {
-            throw new IOException("does not respond like Consul");
-        }
-        return index;
-    }
-
-    private void requireOk(HttpURLConnection response) throws IOException {
-        int status = response.getResponseCode();
-        if (status != HttpURLConnection.HTTP_OK) {
-            String reason = "HTTP status " + status + ": " + text(response);
-            throw status == 401 || status == 403 ? server.denied(reason) : server.unavailable(reason);
-        }
-    }
-
-    private static String text(HttpURLConnection response) throws IOException {
-        InputStream body = response.getResponseCode() < 400 ? response.getInputStream() : response.getErrorStream();
-        return body == null ? "" : new String(body.readNBytes(SMALL_RESPONSE_BYTES), StandardCharsets.UTF_8).strip();
-    }
-
-    /** Reads a response while its connection is open. */
-    private interface ResponseReader<T> {
-        T read(HttpURLConnection response) throws IOException;
-    }
-
-    /** Unlike the newer HttpClient, HttpURLConnection has a timeout for each read of a streamed body. */
-    private <T> T get(String path, int timeoutMillis, ResponseReader<T> reader) {
-        TlsFiles tls = server.tls();
-        try {
-            URL url = URI.create((tls == null ? "http://" : "https://") + server.address() + "/v1/" + path)
-                    .toURL();
-            HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-            if (tls != null) {
-                ((HttpsURLConnection) connection)
-                        .setSSLSocketFactory(tls.context().getSocketFactory());
-            }
-            // A redirect would take the token to another host.
-            connection.setInstanceFollowRedirects(false);
-            connection.setConnectTimeout(server.timeoutMillis());
-            connection.setReadTimeout(timeoutMillis);
-            connection.setRequestProperty("X-Consul-Token", server.credential().get());
-            try {
-                return reader.read(connection);
-            } finally {
-                connection.disconnect();
-            }
-        } catch (IOException | JsonParseException | IllegalStateException | NumberFormatException e) {
-            throw server.unavailable(e);
-        }
+            index = api.get(query, api::index);
+        } while (index.equals(scanIndex) && (catalog == null || !catalog.sourceHasChanged()));
     }
 
     @Override

@@ -95,6 +95,15 @@ final class MigrateFrom extends CallCommand {
             description = "For ZooKeeper: these znodes are containers, as in '/locks/*'. Repeatable.")
     List<String> containers = new ArrayList<>();
 
+    @Option(
+            names = "--catalog",
+            description =
+                    "For Consul: also copy the nodes without an agent, with their services and checks. The default without --prefix.")
+    boolean catalog;
+
+    @Option(names = "--no-catalog", description = "For Consul: copy only keys.")
+    boolean noCatalog;
+
     @Mixin
     final SourceOptions sourceOptions = new SourceOptions();
 
@@ -122,6 +131,12 @@ final class MigrateFrom extends CallCommand {
                 throw new IllegalArgumentException(
                         server.address() + " is a member of Store (expected: the " + kind + " server to copy from)");
             }
+            if (source instanceof ConsulSource consul && (catalog || (prefix.isEmpty() && !noCatalog))) {
+                consul.includeCatalog(
+                        catalog,
+                        from -> new CatalogMigration(
+                                from, storeCatalog(client, namespace), client, namespace, consents));
+            }
             Report report = new Report(context, json(), kind == Kind.zookeeper ? "znode" : "key");
             Migration migration =
                     new Migration(source, new Mirror(target, checkpoint, importer), importer, report, consents);
@@ -138,6 +153,8 @@ final class MigrateFrom extends CallCommand {
         require(
                 kind == Kind.zookeeper || (ttls.isEmpty() && containers.isEmpty()),
                 "--ttl and --container are only for zookeeper");
+        require(!catalog || !noCatalog, "--catalog and --no-catalog cannot be combined");
+        require(kind == Kind.consul || !(catalog || noCatalog), "--catalog and --no-catalog are only for consul");
         require(maxSequence >= 0, "--max-sequence: " + maxSequence + " (expected: 0 or more)");
         require(
                 kind == Kind.consul || namespace.equals("default"),
@@ -168,17 +185,27 @@ final class MigrateFrom extends CallCommand {
     private Server zookeeperPort() {
         Credentials store = cluster.config(context.environment()).credentials(context);
         HostPort port = Server.parse("--target", Objects.requireNonNull(zookeeperTarget), 7404);
+        return member("Store (--target)", port, store, "store-token:");
+    }
+
+    private Catalog storeCatalog(BlockingClient client, String namespace) {
+        Credentials store = cluster.config(context.environment()).credentials(context);
+        Supplier<Server> member = () -> member(
+                "Store's catalog (--no-catalog leaves it out)",
+                new HostPort(client.endpoint().host(), client.endpoint().port()),
+                store,
+                "");
+        return new Catalog(new ConsulApi(member, namespace));
+    }
+
+    private Server member(String name, HostPort port, Credentials store, String tokenPrefix) {
         Supplier<String> renewed = store.renewedToken();
-        Supplier<String> digest = () -> {
+        Supplier<String> credential = () -> {
             String token = renewed == null ? store.token() : renewed.get();
-            return token == null ? "" : "store-token:" + token;
+            return token == null ? "" : tokenPrefix + token;
         };
         return new Server(
-                "Store (--target)",
-                port,
-                store.tls(),
-                Objects.requireNonNullElse(store.serverName(), port.host()),
-                digest,
-                (int) cluster.timeoutMillis());
+                name, port, store.tls(), Objects.requireNonNullElse(store.serverName(), port.host()), credential, (int)
+                        cluster.timeoutMillis());
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of a migration. The plan, the copy and the verification are each one {@link Pass}. So is the recovery from an
@@ -25,9 +26,11 @@ final class Migration {
     private final Importer importer;
     private final Consents consents;
     private final SourceGuard guard;
+    private final @Nullable CatalogMigration catalog;
 
     Migration(Source source, Mirror mirror, Importer importer, Report report, Consents consents) {
         this.source = source;
+        this.catalog = source.catalog();
         this.mirror = mirror;
         this.importer = importer;
         this.report = report;
@@ -37,9 +40,12 @@ final class Migration {
 
     int dryRun(boolean contentOnly) throws IOException {
         mirror.load(report.progress("reading Store", 0));
-        Plan plan = new Plan(source, mirror, new Pass(mirror, contentOnly, report.progress("reading the source", 0)));
+        Plan plan = new Plan(
+                source, mirror, new Pass(mirror, contentOnly, report.progress("reading the source", 0)), report);
         print(plan);
-        return plan.pass.tally.differences() == 0 && consents.cover(plan.pass.tally) ? ExitCode.OK : ExitCode.DIFFERENT;
+        return plan.pass.tally.withCatalog(Tally::differences) == 0 && consents.cover(plan.pass.tally)
+                ? ExitCode.OK
+                : ExitCode.DIFFERENT;
     }
 
     int run(boolean follow) throws IOException {
@@ -48,13 +54,13 @@ final class Migration {
         approve(plan);
         if (follow) {
             follow(plan);
-        } else if (plan.pass.tally.differences() > 0) {
+        } else if (plan.pass.tally.withCatalog(Tally::differences) > 0) {
             report.copied(copy(plan, true));
             plan = plan("verifying", plan.pass.tally.entries);
             approve(plan);
         }
         Tally result = plan.pass.tally;
-        if (plan.pass.differsWithoutLeases) {
+        if (plan.pass.differsWithoutLeases || (plan.catalog != null && !plan.catalog.changes.isEmpty())) {
             report.comparison("differences", result, List.of());
             throw new LocalFailure(
                     "SOURCE_CHANGED",
@@ -64,7 +70,7 @@ final class Migration {
         }
         // The leases get their last deadlines, and the keys that have expired only in Store are written again.
         copy(plan, true);
-        if (result.entries == 0) {
+        if (result.withCatalog(part -> part.entries) == 0) {
             throw new LocalFailure(
                     "KEY_NOT_FOUND",
                     "the source shows no data to copy",
@@ -79,7 +85,7 @@ final class Migration {
     private Plan plan(String step, long expected) {
         mirror.loadOwned(report.progress("reading Store", 0));
         importer.requireOnlyWriter();
-        return new Plan(source, mirror, new Pass(mirror, false, report.progress(step, expected)));
+        return new Plan(source, mirror, new Pass(mirror, false, report.progress(step, expected)), report);
     }
 
     private void print(Plan plan) throws IOException {
@@ -94,6 +100,9 @@ final class Migration {
     private void approve(Plan plan) {
         guard.requireSameHistory(plan.position, plan.pass);
         requireNoLoss(plan.pass);
+        if (catalog != null && plan.catalog != null) {
+            catalog.approve(plan.catalog);
+        }
         if (plan.refusal != null) {
             throw plan.refusal;
         }
@@ -127,6 +136,12 @@ final class Migration {
         parents.forEach(parent -> mirror.write(parent.key(), parent));
         mirror.settle();
         importer.extend(List.copyOf(pass.leases.values()));
+        if (catalog != null && plan.catalog != null && deletes) {
+            // The copies get new indexes, which must not be lower than those that clients have seen.
+            importer.continueAbove(plan.catalog.changes.isEmpty() ? 0 : plan.catalog.index);
+            catalog.copy(plan.catalog, report.progress("copying the catalog", plan.catalog.changes.size()));
+            pass.tally.catalog = plan.catalog.tally;
+        }
         guard.copied();
         return pass.tally;
     }
@@ -158,8 +173,7 @@ final class Migration {
                 if (!first) {
                     approve(plan);
                 }
-                boolean holds =
-                        !first && guard.holdsBack(plan.pass.extra.size(), plan.pass.tally.count(Finding.MISSING));
+                boolean holds = !first && holdsBack(plan.pass.tally);
                 Tally copied = copy(plan, !holds);
                 long copiedNanos = System.nanoTime();
                 if (!holds) {
@@ -176,6 +190,12 @@ final class Migration {
             }
             pause(pauseMillis);
         }
+    }
+
+    private boolean holdsBack(Tally tally) {
+        return guard.holdsBack(
+                Math.toIntExact(tally.withCatalog(part -> part.count(Finding.EXTRA))),
+                tally.withCatalog(part -> part.count(Finding.MISSING)));
     }
 
     private void requireTransient(RuntimeException failure, int exitCode) {

@@ -13,6 +13,7 @@ final class Plan {
     final Source.Position position;
 
     final Pass pass;
+    final @Nullable CatalogPlan catalog;
 
     /** Why Store would refuse the changes; null if it would not. */
     final @Nullable RuntimeException refusal;
@@ -21,7 +22,7 @@ final class Plan {
     private long bytes;
 
     /** Scans the source. */
-    Plan(Source source, Mirror mirror, Pass pass) {
+    Plan(Source source, Mirror mirror, Pass pass, Report report) {
         this.position = source.position();
         this.pass = pass;
         Preflight preflight = mirror.preflight(position.revision());
@@ -33,7 +34,10 @@ final class Plan {
             }
         });
         pass.extra.forEach(key -> preflight.add(new Target.Change(key, mirror.get(key), null)));
-        if (pass.tally.differences() > 0) {
+        CatalogMigration services = source.catalog();
+        this.catalog = services == null ? null : services.plan(preflight, report.progress("reading the catalog", 0));
+        pass.tally.catalog = catalog == null ? null : catalog.tally;
+        if (pass.tally.withCatalog(Tally::differences) > 0) {
             preflight.attempt(mirror::requireWritable);
         }
         this.refusal = preflight.finish();

@@ -55,11 +55,7 @@ final class Preflight {
                     .filter(lease -> leases.add(lease.getLeaseId()))
                     .toList();
             CheckImportResponse response = importer.check(batch.clearLeases().addAllLeases(uncounted));
-            for (ImportLimit limit : response.getLimitsList()) {
-                limits.merge(limit.getName(), limit, (sum, next) -> next.toBuilder()
-                        .setNeeded(sum.getNeeded() + next.getNeeded())
-                        .build());
-            }
+            response.getLimitsList().forEach(this::need);
             for (Target.Change change : changes) {
                 Entry after = change.after();
                 if (!response.getExemptFromAcls() && after != null && target.isProtected(after)) {
@@ -68,6 +64,26 @@ final class Preflight {
                 }
             }
         });
+    }
+
+    /** Counts records that are not imported, but share the namespace's quota with the changes. */
+    void addToQuota(long records, long bytes) {
+        attempt(() -> {
+            for (ImportLimit limit :
+                    importer.check(importer.batch(List.of(), 0)).getLimitsList()) {
+                if (limit.getName().startsWith("keys in the quota")) {
+                    need(limit.toBuilder().setNeeded(records).build());
+                } else if (limit.getName().startsWith("bytes in the quota")) {
+                    need(limit.toBuilder().setNeeded(bytes).build());
+                }
+            }
+        });
+    }
+
+    private void need(ImportLimit limit) {
+        limits.merge(limit.getName(), limit, (sum, next) -> next.toBuilder()
+                .setNeeded(sum.getNeeded() + next.getNeeded())
+                .build());
     }
 
     /** Returns why Store would refuse the changes, or null. */

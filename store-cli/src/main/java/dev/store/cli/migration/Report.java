@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +76,29 @@ final class Report {
 
     private void comparison(String type, Tally tally, List<String> notes, String verdict) throws IOException {
         StringBuilder text = new StringBuilder("the source has " + size(tally) + verdict);
+        text.append(findings(tally));
+        text.append(ofCatalog(
+                tally,
+                catalog -> "\n  its catalog has " + catalogSize(catalog)
+                        + findings(catalog).replace("\n", "\n  ")));
+        notes.forEach(note -> text.append("\n  ").append(note));
+        print(type, text.toString(), tally, notes);
+    }
+
+    /** Describes the catalog, unless there is nothing in it to copy or delete. */
+    private static String ofCatalog(Tally tally, Function<Tally, String> description) {
+        Tally catalog = tally.catalog;
+        return catalog == null || catalog.entries + catalog.differences() + catalog.count(Finding.OMITTED) == 0
+                ? ""
+                : description.apply(catalog);
+    }
+
+    private static String catalogSize(Tally catalog) {
+        return Text.count(catalog.entries, "node", "nodes, services and checks");
+    }
+
+    private static String findings(Tally tally) {
+        StringBuilder text = new StringBuilder();
         for (Finding finding : Finding.values()) {
             if (tally.count(finding) > 0) {
                 text.append("\n  ").append(tally.count(finding)).append(' ').append(finding.label);
@@ -85,9 +109,7 @@ final class Report {
                 text.append(tally.count(finding) > shown ? "\n      ..." : "");
             }
         }
-        text.append(tally.differences() == 0 ? "\n  no differences" : "");
-        notes.forEach(note -> text.append("\n  ").append(note));
-        print(type, text.toString(), tally, notes);
+        return text + (tally.withCatalog(Tally::differences) == 0 ? "\n  no differences" : "");
     }
 
     void copied(Tally tally) throws IOException {
@@ -99,19 +121,25 @@ final class Report {
     }
 
     void verified(Tally tally) throws IOException {
-        print("verified", "the source and Store have the same " + size(tally) + omissions(tally), tally, List.of());
+        print(
+                "verified",
+                "the source and Store have the same " + size(tally)
+                        + ofCatalog(tally, catalog -> " and " + catalogSize(catalog)) + omissions(tally),
+                tally,
+                List.of());
     }
 
     private static String omissions(Tally tally) {
         return Stream.of(Finding.OMITTED, Finding.LOST_LEASE, Finding.EPHEMERAL, Finding.LOCKED)
-                .filter(finding -> tally.count(finding) > 0)
-                .map(finding -> "; " + tally.count(finding) + " " + finding.label)
+                .filter(finding -> tally.withCatalog(part -> part.count(finding)) > 0)
+                .map(finding -> "; " + tally.withCatalog(part -> part.count(finding)) + " " + finding.label)
                 .collect(Collectors.joining());
     }
 
     private static String writes(Tally tally) {
         return tally.count(Finding.MISSING) + " created, " + tally.count(Finding.DIFFERENT) + " updated, "
-                + tally.count(Finding.EXTRA) + " deleted";
+                + tally.count(Finding.EXTRA) + " deleted"
+                + ofCatalog(tally, catalog -> "; in the catalog " + writes(catalog));
     }
 
     private String size(Tally tally) {
@@ -129,11 +157,19 @@ final class Report {
     }
 
     private static String document(String type, Tally tally, List<String> notes) {
-        Json document = new Json()
-                .object()
-                .field("type", type)
-                .field("entries", tally.entries)
-                .field("bytes", tally.bytes);
+        Json document = new Json().object().field("type", type);
+        addCounts(document, tally);
+        if (tally.catalog != null) {
+            addCounts(document.object("catalog"), tally.catalog);
+            document.endObject();
+        }
+        document.array("notes");
+        notes.forEach(document::element);
+        return document.endArray().endObject().take();
+    }
+
+    private static void addCounts(Json document, Tally tally) {
+        document.field("entries", tally.entries).field("bytes", tally.bytes);
         for (Finding finding : Finding.values()) {
             document.object(finding.name().toLowerCase(Locale.ROOT))
                     .field("count", tally.count(finding))
@@ -141,8 +177,5 @@ final class Report {
             tally.examples(finding).forEach(document::element);
             document.endArray().endObject();
         }
-        document.array("notes");
-        notes.forEach(document::element);
-        return document.endArray().endObject().take();
     }
 }

@@ -3,6 +3,7 @@ package dev.store.cli.migration;
 import com.google.protobuf.ByteString;
 import dev.store.cli.call.BlockingClient;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A system to copy from. An implementation sends no request that changes data. */
 interface Source extends AutoCloseable {
@@ -54,6 +55,11 @@ interface Source extends AutoCloseable {
 
     /** Sentences for the plan about the state that no migration from this source copies. */
     List<String> notes();
+
+    /** Null unless Consul's catalog is copied with the entries. */
+    default @Nullable CatalogMigration catalog() {
+        return null;
+    }
 
     /** Delivers every entry once, and a znode before its children. The scan need not be a snapshot. */
     void scan(Sink sink);

@@ -90,7 +90,7 @@ final class SourceGuard {
         return Report.printable(key) + " does not follow from its copy (or another client has rewritten that copy)";
     }
 
-    private static LocalFailure otherSource(String difference) {
+    static LocalFailure otherSource(String difference) {
         return new LocalFailure(
                 "MIGRATION_CONFLICT",
                 "the source is another cluster, or was rebuilt or restored: " + difference,
@@ -123,7 +123,7 @@ final class SourceGuard {
         mirror.setOrigin(mirror.origin().withPeak(allowsDeletions ? durableLeft : peak));
     }
 
-    private static boolean isMost(long part, long whole) {
+    static boolean isMost(long part, long whole) {
         return part > 1 && 2 * part > whole;
     }
 
@@ -144,7 +144,7 @@ final class SourceGuard {
         return lost;
     }
 
-    private static LocalFailure cleared(String message) {
+    static LocalFailure cleared(String message) {
         return new LocalFailure(
                 "MIGRATION_CONFLICT",
                 message,

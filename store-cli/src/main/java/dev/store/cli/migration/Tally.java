@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The counts of one comparison of source and target, with the first keys of each finding. */
 final class Tally {
@@ -32,6 +34,11 @@ final class Tally {
     long entries;
 
     long bytes;
+
+    /** The same counts for the nodes, services and checks of Consul's catalog; null if it is not compared. */
+    @Nullable
+    Tally catalog;
+
     private final Map<Finding, Long> counts = new EnumMap<>(Finding.class);
     private final Map<Finding, List<String>> examples = new EnumMap<>(Finding.class);
 
@@ -53,6 +60,11 @@ final class Tally {
 
     List<String> examples(Finding finding) {
         return examples.getOrDefault(finding, List.of());
+    }
+
+    /** Sums a count over the entries and the catalog. */
+    long withCatalog(ToLongFunction<Tally> count) {
+        return count.applyAsLong(this) + (catalog == null ? 0 : count.applyAsLong(catalog));
     }
 
     long differences() {

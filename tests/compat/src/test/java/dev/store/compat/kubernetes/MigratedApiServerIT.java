@@ -104,11 +104,13 @@ class MigratedApiServerIT {
         Random random = new Random(Long.getLong("store.seed", 1));
         for (int i = 0; i < 150; i++) {
             String name = "map-" + random.nextInt(50);
-String path = CONFIG_MAPS + "/" + name;
+            String path = CONFIG_MAPS + "/" + name;
             if (random.nextInt(5) == 0) {
                 api.delete(path);
             } else {
-                api.apply(path, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "}\ndata: {step: '" + i + "'}");
+                api.apply(
+                        path,
+                        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "}\ndata: {step: '" + i + "'}");
             }
         }
         awaitServed(api, CARTS);

@@ -110,6 +110,18 @@ class MigrationIT {
     }
 
     @Test
+    void consulsCatalogIsCopiedOverTlsByTokensThatMayReadAndWriteServices() throws IOException {
+        new ConsulClient(servers.consul, "root").send("PUT", "catalog/register", """
+                {"Node": "external", "Address": "127.0.1.1", "Service": {"Service": "db"}}""");
+        Files.writeString(directory.resolve("consul-root"), "root");
+        String command = migrate("consul", servers.consulTls, "consul/catalog/") + TLS + " --catalog";
+        assertThat(run(7, command)).contains("ACLs hide nodes or services");
+        command = command.replace("consul-user", "consul-root");
+        assertThat(run(0, command + " --endpoints localhost:" + servers.store + " --server-name n1.member.store"))
+                .contains("same 0 keys", "2 nodes, services and checks");
+    }
+
+    @Test
     void zooKeeperIsCopiedUnderWritesWithItsAclsAndSequenceCounters() {
         try (ZooKeeperClient source = new ZooKeeperClient(servers.zooKeeper, "app:secret");
                 ZooKeeperClient target = new ZooKeeperClient(servers.storeZooKeeper, "store-token:" + administrator)) {

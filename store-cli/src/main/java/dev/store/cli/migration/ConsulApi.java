@@ -1,0 +1,204 @@
+package dev.store.cli.migration;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.stream.JsonReader;
+import dev.store.api.tls.TlsFiles;
+import dev.store.cli.command.Input;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import io.grpc.okhttp.internal.OkHostnameVerifier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Calls Consul's HTTP API, on the source or on Store. Paths are relative to {@code /v1/}. */
+final class ConsulApi {
+    private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int RETRY_MILLIS = 200;
+
+    private final Supplier<Server> server;
+    private final String namespace;
+
+    /** Only requests with the same factory share a connection. */
+    private @Nullable SSLSocketFactory sockets;
+
+    /** Reads a response while its connection is open. */
+    interface ResponseReader<T> {
+        T read(HttpURLConnection response) throws IOException;
+    }
+
+    /**
+     * @param server is asked for each request, because Store's client can move to another member
+     * @param namespace empty for none
+     */
+    ConsulApi(Supplier<Server> server, String namespace) {
+        this.server = server;
+        this.namespace = namespace;
+    }
+
+    String address() {
+        return server.get().address().toString();
+    }
+
+    static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%2F", "/");
+    }
+
+    static boolean isFiltered(HttpURLConnection response) {
+        return "true".equals(response.getHeaderField("X-Consul-Results-Filtered-By-ACLs"));
+    }
+
+    /** The status 404 means "no keys" only if it comes from Consul, which then sends an index. */
+    String index(HttpURLConnection response) throws IOException {
+        if (response.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+            requireOk(response);
+        }
+        String index = response.getHeaderField("X-Consul-Index");
+        if (index == null || !index.matches("[0-9]{1,18}")) {
+            throw new IOException("does not respond like Consul");
+        }
+        return index;
+    }
+
+    void requireOk(HttpURLConnection response) throws IOException {
+        int status = response.getResponseCode();
+        if (status != HttpURLConnection.HTTP_OK) {
+            String reason = "HTTP status " + status + ": " + text(response);
+            throw status == 401 || status == 403
+                    ? server.get().denied(reason)
+                    : server.get().unavailable(reason);
+        }
+    }
+
+    static String text(HttpURLConnection response) throws IOException {
+        InputStream body = response.getResponseCode() < 400 ? response.getInputStream() : response.getErrorStream();
+        return body == null ? "" : new String(body.readNBytes(SMALL_RESPONSE_BYTES), StandardCharsets.UTF_8).strip();
+    }
+
+    <T> T json(String path, Function<JsonElement, T> parser) {
+        return get(path, response -> parser.apply(JsonParser.parseReader(body(response))));
+    }
+
+    /** Reads a list of objects without holding it in memory. */
+    void forEach(String path, Consumer<JsonObject> receiver) {
+        get(path, response -> {
+            forEach(response, receiver);
+            return path;
+        });
+    }
+
+    void forEach(HttpURLConnection response, Consumer<JsonObject> receiver) throws IOException {
+        JsonReader list = body(response);
+        list.beginArray();
+        while (list.hasNext()) {
+            receiver.accept(JsonParser.parseReader(list).getAsJsonObject());
+        }
+        list.endArray();
+    }
+
+    private JsonReader body(HttpURLConnection response) throws IOException {
+        requireOk(response);
+        return new JsonReader(new InputStreamReader(response.getInputStream(), StandardCharsets.UTF_8));
+    }
+
+    /** Sends an idempotent write, and repeats it until the timeout while a rate limit refuses it. */
+    void put(String path, JsonObject body, String subject) {
+        long deadlineNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(server.get().timeoutMillis());
+        ResponseReader<Boolean> attempt = connection -> {
+            connection.setRequestMethod("PUT");
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(body.toString().getBytes(StandardCharsets.UTF_8));
+            int status = connection.getResponseCode();
+            if (status == TOO_MANY_REQUESTS && System.nanoTime() - deadlineNanos < 0) {
+                return false;
+            }
+            if (status == TOO_MANY_REQUESTS
+                    || status == HttpURLConnection.HTTP_BAD_REQUEST
+                    || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
+                throw new LocalFailure(
+                        "MIGRATION_INCOMPLETE",
+                        Report.printable(Input.bytes("Store has refused " + subject + ": " + text(connection))),
+                        "Remove the cause and run the command again, or pass --no-catalog.",
+                        ExitCode.CONFLICT);
+            }
+            requireOk(connection);
+            return true;
+        };
+        while (!send(path, server.get().bulkTimeoutMillis(), attempt)) {
+            Migration.pause(RETRY_MILLIS);
+        }
+    }
+
+    <T> T get(String path, ResponseReader<T> reader) {
+        return send(path, server.get().bulkTimeoutMillis(), reader);
+    }
+
+    /** Unlike the newer HttpClient, HttpURLConnection has a timeout for each read of a streamed body. */
+    <T> T send(String path, int timeoutMillis, ResponseReader<T> reader) {
+        Server current = server.get();
+        try {
+            HttpURLConnection connection = open(current, path);
+            connection.setReadTimeout(timeoutMillis);
+            boolean reusable = false;
+            try {
+                T result = reader.read(connection);
+                if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
+                    connection.getInputStream().close();
+                    reusable = true;
+                }
+                return result;
+            } finally {
+                if (!reusable) {
+                    connection.disconnect();
+                }
+            }
+        } catch (IOException | JsonParseException | IllegalStateException | NumberFormatException e) {
+            throw current.unavailable(e);
+        }
+    }
+
+    private HttpURLConnection open(Server current, String path) throws IOException {
+        TlsFiles tls = current.tls();
+        URL url = URI.create((tls == null ? "http://" : "https://") + current.address() + "/v1/" + path)
+                .toURL();
+        HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+        if (tls != null && connection instanceof HttpsURLConnection secure) {
+            if (sockets == null) {
+                sockets = tls.context().getSocketFactory();
+            }
+            secure.setSSLSocketFactory(sockets);
+            if (!current.tlsName().equals(current.address().host())) {
+                secure.setHostnameVerifier(
+                        (host, session) -> OkHostnameVerifier.INSTANCE.verify(current.tlsName(), session));
+            }
+        }
+        // A redirect would take the token to another host.
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout(current.timeoutMillis());
+        connection.setRequestProperty("X-Consul-Token", current.credential().get());
+        if (!namespace.isEmpty()) {
+            connection.setRequestProperty("X-Consul-Namespace", namespace);
+        }
+        return connection;
+    }
+}
