@@ -42,6 +42,8 @@ class MigratedEtcdIT {
                 KeyComparison servers = new KeyComparison(etcd.connection(), store)) {
             LEASES.forEach(
                     id -> KeyCalls.send(servers.real(), grant(id, id * 86_400).build()));
+            // No random request deletes this key. If all keys were created anew, the source would count as rebuilt.
+            KeyCalls.send(servers.real(), put("0", "kept").build());
             // The second run updates the copy of the first.
             for (int run = 0; run < 2; run++) {
                 fill(servers.real());
