@@ -11,6 +11,7 @@ import dev.store.raft.v1.ZnodeIdentity;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeTxn;
 import io.netty.util.NetUtil;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
@@ -123,16 +124,25 @@ final class AclRequests {
 
     /**
      * Returns an ACL with the client's token in place of those that it replaces. A client that copies the ACL to another node
-     * would otherwise lock itself out.
+     * would otherwise lock itself out. A token with fewer roles stays beside it, because a client that edits the ACL would otherwise
+     * lock that token out.
      */
     static List<ZnodeAcl> withOwnToken(List<ZnodeAcl> stored, List<ZnodeIdentity> identities) {
-        return stored.stream()
-                .map(entry -> identities.stream()
-                        .filter(own -> ZnodeAcls.replaces(own, entry.getIdentity()))
-                        .findFirst()
-                        .map(own -> entry.toBuilder().setIdentity(own).build())
-                        .orElse(entry))
-                .toList();
+        List<ZnodeAcl> shown = new ArrayList<>();
+        for (ZnodeAcl entry : stored) {
+            ZnodeIdentity named = entry.getIdentity();
+            ZnodeIdentity own = identities.stream()
+                    .filter(identity -> ZnodeAcls.replaces(identity, named))
+                    .findFirst()
+                    .orElse(named);
+            ZnodeAcl replaced = entry.toBuilder().setIdentity(own).build();
+            boolean keeps = !ZnodeAcls.replaces(named, own);
+            shown.add(keeps ? entry : replaced);
+            if (keeps && !stored.contains(replaced)) {
+                shown.add(replaced);
+            }
+        }
+        return shown;
     }
 
     /** A stored ACL as a client sees it. Only a client with the permission ADMIN sees the hashes of passwords. */

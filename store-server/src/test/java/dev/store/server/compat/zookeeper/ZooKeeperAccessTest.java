@@ -271,6 +271,25 @@ class ZooKeeperAccessTest {
     }
 
     @Test
+    void aTokenWithMoreRolesEditsAnAclWithoutLockingItsCreatorOut() throws Exception {
+        permissions
+                .role("stock")
+                .role("support")
+                .token("stock", "stock", "shop")
+                .token("support", "stock", "shop", "support");
+        try (ZooKeeperClient creator = as("stock");
+                ZooKeeperClient editor = as("support")) {
+            String path =
+                    creator.create("/teams/shop/edited", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            editor.sync(path);
+            editor.setACL(path, editor.getACL(path, null), 0);
+
+            assertThat(creator.setData(path, null, 0).getVersion()).isOne();
+            assertThat(editor.getACL(path, null)).hasSize(2);
+        }
+    }
+
+    @Test
     void aBuiltInRoleSharesNoAclsButTheNameOfATokenDoes() throws Exception {
         permissions.token("writer1", "writer").token("writer2", "writer");
         // The appended digest gives this client another credential, and so another hash.
