@@ -78,7 +78,8 @@ final class Importer {
             }
         }
         leases.values().forEach(lease -> batch.addLeases(lease.toLease()));
-        return batch.setSourceRevision(follows && newest > storeRevision ? newest + HEADROOM : newest);
+        // A watch of the source resumes at the next revision. Store skips that one too, and so reports it as compacted.
+        return batch.setSourceRevision(newest + (follows && newest > storeRevision ? HEADROOM : 1));
     }
 
     CheckImportResponse check(ImportBatch.Builder batch) {

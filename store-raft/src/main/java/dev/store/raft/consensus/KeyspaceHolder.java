@@ -9,6 +9,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.HistoryQuery;
+import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -110,6 +111,11 @@ final class KeyspaceHolder implements History, WatchSource {
         return with(keyspace -> keyspace.history().revisionAt(wallTimeMs));
     }
 
+    @Override
+    public ImportMarks importMarks() {
+        return with(keyspace -> keyspace.history().importMarks());
+    }
+
     private RefCounted acquire() {
         while (true) {
             RefCounted shared = current;
@@ -171,6 +177,11 @@ final class KeyspaceHolder implements History, WatchSource {
         @Override
         public long compactRevision() {
             return view.compactRevision();
+        }
+
+        @Override
+        public ImportMarks importMarks() {
+            return view.importMarks();
         }
 
         @Override

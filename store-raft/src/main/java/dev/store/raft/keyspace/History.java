@@ -15,6 +15,11 @@ public interface History {
      */
     long compactRevision();
 
+    /** Where imports have interrupted the history. */
+    default ImportMarks importMarks() {
+        return ImportMarks.NONE;
+    }
+
     /**
      * Reads whole revisions in ascending order.
      *

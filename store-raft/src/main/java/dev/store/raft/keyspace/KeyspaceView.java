@@ -25,6 +25,11 @@ public interface KeyspaceView extends AutoCloseable {
     /** The compaction revision when the view was opened. */
     long compactRevision();
 
+    /** Where imports have interrupted the history. */
+    default ImportMarks importMarks() {
+        return ImportMarks.NONE;
+    }
+
     /** The record of a scoped key at a revision (0 for the view's own). */
     Optional<KeyRecord> get(ByteString scopedKey, long revision);
 

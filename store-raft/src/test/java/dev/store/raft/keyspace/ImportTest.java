@@ -14,6 +14,7 @@ import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ImportCommand;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,30 @@ class ImportTest {
         assertThat(test.keyspace.history().revisionAt(test.wallTimeMs - 1)).isEqualTo(5);
         test.apply(Commands.compact(1_000));
         assertThat(test.get("own", 1_000)).isEqualTo(test.get("own"));
+    }
+
+    @Test
+    void skippedRevisionsDoNotCountAsHistory() {
+        test.keyspace.apply(
+                new LogPosition(1, 100),
+                test.batch(command(batch(100)), command(batch(103).clearKeys()), Commands.put("own", "v6")));
+        ImportMarks marks = test.keyspace.history().importMarks();
+
+        assertThat(List.of(1, 2, 3, 4))
+                .map(count -> marks.revisionBefore(105, count))
+                .containsExactly(104L, 101L, 5L, 4L);
+        assertThat(marks.historyStart(KeyRange.single(Commands.scoped("k")))).isEqualTo(101);
+    }
+
+    @Test
+    void manyJumpsTakeBoundedSpaceAndLoseNoHistory() {
+        for (int i = 1; i <= 300; i++) {
+            test.apply(command(batch(i * 1_000L).clearKeys()));
+        }
+        ImportMarks marks = test.keyspace.history().importMarks();
+
+        assertThat(marks.jumps()).hasSize(256);
+        assertThat(marks.revisionBefore(test.keyspace.revision(), 302)).isEqualTo(3);
     }
 
     @Test

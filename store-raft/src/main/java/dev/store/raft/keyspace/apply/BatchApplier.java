@@ -5,6 +5,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.Owner;
 import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LogPosition;
@@ -15,6 +16,7 @@ import dev.store.raft.keyspace.mvcc.RecordSource;
 import dev.store.raft.keyspace.mvcc.StagedRecords;
 import dev.store.raft.keyspace.request.TxnEvaluator;
 import dev.store.raft.keyspace.request.TxnRules;
+import dev.store.raft.keyspace.rows.ImportMarksRow;
 import dev.store.raft.keyspace.rows.LoggedChange;
 import dev.store.raft.keyspace.rows.MetaState;
 import dev.store.raft.keyspace.rows.RowWriter;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,9 @@ final class BatchApplier {
     private long revision;
     private long compactRevision;
     private long lastRevision = Long.MAX_VALUE;
+
+    /** Null unless this entry has changed the marks. */
+    private @Nullable ImportMarks importMarks;
 
     /**
      * The metadata of the entry.
@@ -124,6 +130,9 @@ final class BatchApplier {
         }
         // Sessions expire by the lease clock, so that a jump of the wall clock cannot expire them.
         sessions.endBatch(leaseTimeMs, batch);
+        if (importMarks != null) {
+            batch.put(Rows.META_IMPORTS, ImportMarksRow.encode(importMarks));
+        }
         return results;
     }
 
@@ -296,6 +305,10 @@ final class BatchApplier {
         }
         long next = Math.max(revision, command.getImportBatch().getBatch().getSourceRevision()) + 1;
         return new ImportApplier(this, records, command, next).apply(accessCheck.grants(access.table(), command));
+    }
+
+    void mark(UnaryOperator<ImportMarks> change) {
+        importMarks = change.apply(importMarks == null ? ImportMarksRow.read(reader) : importMarks);
     }
 
     /** Ends a restore whose revision is skipped by a jump to this one, and returns whether it has. Its state is that before the jump. */

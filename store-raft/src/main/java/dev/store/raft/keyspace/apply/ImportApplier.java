@@ -12,6 +12,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.imports.ImportRequests;
 import dev.store.raft.keyspace.mvcc.RecordSource;
 import dev.store.raft.keyspace.request.Requests;
@@ -65,12 +66,25 @@ final class ImportApplier {
             if (applier.cutOffBefore(revision)) {
                 return false;
             }
+            long skipped = revision - applier.revision() - 1;
             applier.commit(committed);
+            mark(skipped, changes);
             uncommitted.clear();
             batch.getLeasesList().forEach(lease -> leases.extend(lease, scope.namespace()));
             return changes;
         } finally {
             uncommitted.forEach(leases::undoGrant);
+        }
+    }
+
+    private void mark(long skipped, boolean changes) {
+        if (skipped > 0) {
+            applier.mark(marks -> marks.withJump(revision, skipped));
+        }
+        // Only etcd's clients read the history at revisions of a source, and they see only the default namespace.
+        if (changes && batch.getScope().hasPrefix() && scope.namespace().equals(ScopedKey.DEFAULT_NAMESPACE)) {
+            ByteString prefix = scope.prefix().concat(batch.getScope().getPrefix());
+            applier.mark(marks -> marks.withPrefix(revision, prefix));
         }
     }
 

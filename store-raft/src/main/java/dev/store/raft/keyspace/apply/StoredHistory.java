@@ -3,8 +3,10 @@ package dev.store.raft.keyspace.apply;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.HistoryQuery;
+import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.mvcc.HistoryReader;
+import dev.store.raft.keyspace.rows.ImportMarksRow;
 import dev.store.raft.keyspace.rows.LoggedChange;
 import dev.store.raft.keyspace.rows.MetaState;
 import dev.store.raft.keyspace.rows.Rows;
@@ -32,6 +34,13 @@ final class StoredHistory implements History {
     @Override
     public long compactRevision() {
         return published.get().compactRevision();
+    }
+
+    @Override
+    public ImportMarks importMarks() {
+        try (OrderedReader reader = store.snapshot()) {
+            return ImportMarksRow.read(reader);
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.HeapScale;
+import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -32,6 +33,7 @@ import dev.store.raft.keyspace.request.Continuation;
 import dev.store.raft.keyspace.request.LockGuards;
 import dev.store.raft.keyspace.request.RangeEvaluator;
 import dev.store.raft.keyspace.request.TxnEvaluator;
+import dev.store.raft.keyspace.rows.ImportMarksRow;
 import dev.store.raft.keyspace.rows.LoggedChange;
 import dev.store.raft.keyspace.rows.MetaState;
 import dev.store.raft.keyspace.rows.RowWriter;
@@ -73,6 +75,11 @@ final class StoredView implements KeyspaceView {
     @Override
     public long compactRevision() {
         return meta.compactRevision();
+    }
+
+    @Override
+    public ImportMarks importMarks() {
+        return ImportMarksRow.read(reader);
     }
 
     @Override

@@ -29,6 +29,7 @@ public final class Rows {
     public static final byte[] META_PHYSICAL = {'m', 'p'};
     public static final byte[] META_FORMAT = {'m', 'f'};
     public static final byte[] META_INCARNATION = {'m', 'i'};
+    public static final byte[] META_IMPORTS = {'m', 'j'};
 
     private Rows() {}
 

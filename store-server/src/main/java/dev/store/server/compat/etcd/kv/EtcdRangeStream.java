@@ -85,6 +85,7 @@ final class EtcdRangeStream extends ResponseStream<RangeStreamResponse> {
 
     private RangeResponse nextChunk(KeyspaceView view) {
         if (headerRevision == 0) {
+            RangeReads.requireHistory(view, request);
             headerRevision = view.revision();
         }
         long revision = request.getRevision() > 0 ? request.getRevision() : headerRevision;

@@ -5,6 +5,7 @@ import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.compat.etcd.protocol.EtcdErrors;
 import dev.store.server.compat.etcd.protocol.EtcdHeaders;
 import dev.store.server.compat.etcd.protocol.EtcdKeyValues;
 import dev.store.server.compat.etcd.protocol.KeySelection;
@@ -37,11 +38,22 @@ final class RangeReads {
     private long count;
 
     private RangeReads(KeyspaceView view, RangeRequest request, RangeBudget budget) {
+        requireHistory(view, request);
         this.view = view;
         this.request = request;
         this.budget = budget;
         this.revision = Math.max(0, request.getRevision());
         this.limit = RangeOrder.limit(request);
+    }
+
+    /** A client that has moved from etcd can name one of etcd's revisions, at which Store lacks the imported keys. */
+    static void requireHistory(KeyspaceView view, RangeRequest request) {
+        if (request.getRevision() > 0
+                && request.getRevision()
+                        < view.importMarks()
+                                .historyStart(KeySelection.range(request.getKey(), request.getRangeEnd()))) {
+            throw EtcdErrors.compacted();
+        }
     }
 
     /** Whether the request asks for the newest value of one key and nothing else. */

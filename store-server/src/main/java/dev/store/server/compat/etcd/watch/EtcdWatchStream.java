@@ -210,6 +210,11 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             if (id != 0 && watches.containsKey(id)) {
                 throw EtcdErrors.plain("mvcc: duplicate watch ID provided on the WatchStream");
             }
+            long historyStart = historyStart(spec);
+            if (spec.startRevision() < historyStart) {
+                cancelBeforeImport(id == 0 ? chooseId() : id, historyStart);
+                return;
+            }
             long compactRevision = compactedPrevious(spec);
             Runnable whenClosed = context.limits.perNamespace().apply(caller.namespace());
             OpenWatch open = new OpenWatch(id == 0 ? chooseId() : id, caller.namespace(), this::enqueue);
@@ -221,8 +226,27 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
         } catch (StatusRuntimeException e) {
             reject(String.valueOf(e.getStatus().getDescription()));
         } catch (StoreException e) {
-            reject(reason(e));
+            if (e.code() == ErrorCode.NOT_READY) {
+                // The member is installing a snapshot. Clients resume a closed stream, but not a rejected watch.
+                fail(EtcdErrors.stopped());
+            } else {
+                reject(reason(e));
+            }
         }
+    }
+
+    /** The revision of the last import into the range of a watch that has a start revision; else 0. */
+    private long historyStart(WatchSpec spec) {
+        return spec.startRevision() == 0
+                ? 0
+                : context.replica.history().importMarks().historyStart(spec.range());
+    }
+
+    /** A watch that resumes from a revision of the source would miss its deletions, so that history counts as compacted. */
+    private void cancelBeforeImport(long id, long historyStart) {
+        long compacted = Math.max(historyStart, context.replica.history().compactRevision());
+        respond(frame(response(id, context.replica.info().revision()).setCreated(true)));
+        respond(frame(response(id, 0).setCanceled(true).setCompactRevision(compacted)));
     }
 
     private static String reason(StoreException refusal) {

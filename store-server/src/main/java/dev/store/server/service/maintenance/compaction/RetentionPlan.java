@@ -21,7 +21,9 @@ record RetentionPlan(Duration keepTime, long keepRevisions) {
      *     or 0
      */
     long target(History history, long nowMs, long seenOld) {
-        long byCount = keepRevisions == 0 ? 0 : history.currentRevision() - keepRevisions;
+        // Read before the marks, so that they include every jump up to it.
+        long current = history.currentRevision();
+        long byCount = keepRevisions == 0 ? 0 : history.importMarks().revisionBefore(current, keepRevisions);
         // This revision was current at the start of the retention period, so the versions that it replaced are old
         // enough.
         long byAge = keepTime.isZero() ? 0 : Math.max(seenOld, history.revisionAt(nowMs - keepTime.toMillis()));
