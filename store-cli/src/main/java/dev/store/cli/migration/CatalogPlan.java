@@ -164,6 +164,12 @@ final class CatalogPlan {
         }
     }
 
+    /** Whether the changes shrink the copy by more than a run that follows may. */
+    boolean exceedsAllowance() {
+        int left = services(Pair::source);
+        return left < services(Pair::store) && checkpoint.peak() - left > SourceGuard.allowance(checkpoint.peak());
+    }
+
     private int services(Function<Pair, CatalogNode> side) {
         return nodes.stream()
                 .mapToInt(node -> side.apply(node).services().size())

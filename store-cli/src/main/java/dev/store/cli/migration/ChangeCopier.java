@@ -23,8 +23,8 @@ final class ChangeCopier implements Source.ChangeSink {
     /** The deletions that the guard has not passed yet. */
     private final Set<ByteString> deleted = new LinkedHashSet<>();
 
-    private long created;
     private long changes;
+    private long flushedChanges;
     private long checkedNanos = System.nanoTime();
 
     ChangeCopier(Mirror mirror, Importer importer, SourceGuard guard, Consents consents, Report report) {
@@ -36,10 +36,17 @@ final class ChangeCopier implements Source.ChangeSink {
         this.progress = report.progress("changes received", 0);
     }
 
+    /** Takes over the deletions that a pass has left, and returns how many of them still wait. */
+    int resume(List<ByteString> extra) {
+        extra.stream().filter(mirror.keys()::contains).forEach(deleted::add);
+        flushDeletions();
+        return deleted.size();
+    }
+
     @Override
     public void put(Entry entry) {
         deleted.remove(entry.key());
-        created += mirror.get(entry.key()) == null ? 1 : 0;
+
         mirror.write(entry.key(), entry);
         progress.accept(++changes);
     }
@@ -89,18 +96,27 @@ final class ChangeCopier implements Source.ChangeSink {
             checkedNanos = System.nanoTime();
         }
         mirror.flush();
-        if (!guard.holdsBack(deleted.size(), created)) {
-            long durable = deleted.stream()
-                    .filter(key -> Objects.requireNonNull(mirror.get(key)).isDurable())
-                    .count();
-            guard.requireMostKept(
-                    deleted,
-                    mirror.durableCount() - durable,
-                    deleted.size() == mirror.keys().size());
-            deleted.forEach(key -> mirror.write(key, null));
-            deleted.clear();
-            mirror.flush();
+        if (changes > flushedChanges) {
+            flushDeletions();
+            flushedChanges = changes;
         }
-        created = 0;
+    }
+
+    private void flushDeletions() {
+        long durable = deleted.stream()
+                .filter(key -> Objects.requireNonNull(mirror.get(key)).isDurable())
+                .count();
+        guard.requireMostKept(
+                deleted,
+                mirror.durableCount() - durable,
+                deleted.size() == mirror.keys().size());
+        for (ByteString key : guard.followed(deleted)) {
+            deleted.remove(key);
+            mirror.write(key, null);
+        }
+        mirror.flush();
+        if (!deleted.isEmpty()) {
+            report.warnOfDeferral();
+        }
     }
 }

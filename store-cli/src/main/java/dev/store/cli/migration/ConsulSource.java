@@ -81,12 +81,25 @@ final class ConsulSource implements Source {
         List<String> notes = new ArrayList<>(List.of(
                 "Not copied: sessions and locks, the services and checks of agents, ACLs, prepared queries and Connect.",
                 catalogNote));
-        String token = api.get("acl/token/self", ConsulApi::text);
-        if (!token.contains("ACL support disabled") && !token.contains(GLOBAL_MANAGEMENT)) {
+        if (mayHideKeys()) {
             notes.add(
                     "Warning: without a management token, Consul may hide keys and not say so. Check the number of keys.");
         }
         return notes;
+    }
+
+    private boolean mayHideKeys() {
+        String token = api.get("acl/token/self", ConsulApi::text);
+        return !token.contains("ACL support disabled") && !token.contains(GLOBAL_MANAGEMENT);
+    }
+
+    @Override
+    public List<String> unchecked() {
+        List<String> unchecked = new ArrayList<>(catalog == null ? List.of("the catalog") : List.of());
+        if (mayHideKeys()) {
+            unchecked.add("keys that Consul may hide from this token");
+        }
+        return unchecked;
     }
 
     /** The index of a prefix falls when Consul drops a tombstone. That of an unused prefix is the index of all keys, and never falls. */

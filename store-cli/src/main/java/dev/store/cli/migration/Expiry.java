@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos when a lease of the source expires, by {@link System#nanoTime}
  */
 record Expiry(long leaseId, long ttlMillis, long deadlineNanos) {
+    /** The loss of an entry that would expire this soon is no loss. All other entries are <em>lasting</em>. */
+    static final long SOON_MILLIS = 60_000;
+
     static Expiry ofZnode(long ttlMillis) {
         return new Expiry(0, ttlMillis, 0);
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
-import dev.store.cli.migration.Tally.Finding;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ final class Migration {
         if (follow) {
             follow(plan);
         } else if (plan.pass.tally.withCatalog(Tally::differences) > 0) {
-            report.copied(copy(plan, true));
+            report.copied(copy(plan, false).tally);
             plan = plan("verifying", plan.pass.tally.entries);
             approve(plan);
         }
@@ -69,7 +68,7 @@ final class Migration {
                     ExitCode.DIFFERENT);
         }
         // The leases get their last deadlines, and the keys that have expired only in Store are written again.
-        copy(plan, true);
+        copy(plan, false);
         if (result.withCatalog(part -> part.entries) == 0) {
             throw new LocalFailure(
                     "KEY_NOT_FOUND",
@@ -78,7 +77,7 @@ final class Migration {
                     ExitCode.NO);
         }
         importer.continueAbove(source.position().revision());
-        report.verified(result);
+        report.verified(result, source.unchecked());
         return ExitCode.OK;
     }
 
@@ -113,9 +112,13 @@ final class Migration {
         guard.requireMostKept(pass.extra, pass.durable, pass.data == 0);
     }
 
-    /** Carries out an approved plan. The deletions come first, because the plan counts on the room that they free. */
-    private Tally copy(Plan plan, boolean deletes) {
-        List<ByteString> deleted = deletes ? plan.pass.extra : List.of();
+    /**
+     * Carries out an approved plan. The deletions come first, because the plan counts on the room that they free.
+     *
+     * @param defers whether deletions beyond the guard's allowance wait
+     */
+    private Pass copy(Plan plan, boolean defers) {
+        List<ByteString> deleted = defers ? guard.followed(plan.pass.extra) : plan.pass.extra;
         delete(deleted);
         List<Entry> parents = new ArrayList<>();
         List<Target.Change> puts = plan.puts();
@@ -129,21 +132,25 @@ final class Migration {
                 put(change, parents);
             });
             requireNoLoss(pass);
-            delete(deletes ? pass.extra : List.of());
+            delete(defers ? List.of() : pass.extra);
             pass.tally.addDeleted(deleted);
         }
         mirror.flush();
         parents.forEach(parent -> mirror.write(parent.key(), parent));
         mirror.settle();
         importer.extend(List.copyOf(pass.leases.values()));
-        if (catalog != null && plan.catalog != null && deletes) {
+        if (defers && !consents.deletions && plan.catalog != null && plan.catalog.exceedsAllowance()) {
+            pass.tally.catalog = null;
+            report.warn(
+                    "the catalog has lost many services, so its changes wait for the final run or --allow-deletions");
+        } else if (catalog != null && plan.catalog != null) {
             // The copies get new indexes, which must not be lower than those that clients have seen.
             importer.continueAbove(plan.catalog.changes.isEmpty() ? 0 : plan.catalog.index);
             catalog.copy(plan.catalog, report.progress("copying the catalog", plan.catalog.changes.size()));
             pass.tally.catalog = plan.catalog.tally;
         }
         guard.copied();
-        return pass.tally;
+        return pass;
     }
 
     private void delete(List<ByteString> keys) {
@@ -173,13 +180,12 @@ final class Migration {
                 if (!first) {
                     approve(plan);
                 }
-                boolean holds = !first && holdsBack(plan.pass.tally);
-                Tally copied = copy(plan, !holds);
+                Pass copied = copy(plan, !first);
+                ChangeCopier copier = new ChangeCopier(mirror, importer, guard, consents, report);
+                copied.tally.deferred = copier.resume(copied.extra);
                 long copiedNanos = System.nanoTime();
-                if (!holds) {
-                    report.following(copied);
-                    source.follow(new ChangeCopier(mirror, importer, guard, consents, report));
-                }
+                report.following(copied.tally);
+                source.follow(copier);
                 // A source that changes all the time is scanned for at most half of the time.
                 long passMillis = first ? 0 : (copiedNanos - startNanos) / 1_000_000;
                 pauseMillis = Math.max(PAUSE_MILLIS, passMillis) - (System.nanoTime() - copiedNanos) / 1_000_000;
@@ -190,12 +196,6 @@ final class Migration {
             }
             pause(pauseMillis);
         }
-    }
-
-    private boolean holdsBack(Tally tally) {
-        return guard.holdsBack(
-                Math.toIntExact(tally.withCatalog(part -> part.count(Finding.EXTRA))),
-                tally.withCatalog(part -> part.count(Finding.MISSING)));
     }
 
     private void requireTransient(RuntimeException failure, int exitCode) {

@@ -39,6 +39,8 @@ final class Mirror {
 
     /** The number of durable entries. */
     private long durable;
+
+    private long created;
     /** Equals {@code checkpoint.sum(entries.values())} after {@link #loadOwned}. */
     private long sum;
 
@@ -105,6 +107,13 @@ final class Mirror {
         return durable;
     }
 
+    /** Returns the number of lasting entries that were created since the last call. */
+    long takeCreated() {
+        long count = created;
+        created = 0;
+        return count;
+    }
+
     Preflight preflight(long sourceRevision) {
         return new Preflight(importer, target, sourceRevision);
     }
@@ -158,6 +167,9 @@ final class Mirror {
         Batches batches = new Batches(batch -> importer.write(batch, origin.revision()));
         pending.values().forEach(batches::add);
         batches.flush();
+        created += pending.values().stream()
+                .filter(Target.Change::createsLastingEntry)
+                .count();
         pending.keySet().forEach(key -> set(key, added.get(key)));
 
         sum += checkpoint.sum(added.values());

@@ -24,6 +24,7 @@ final class Report {
     private final boolean json;
     private final String noun;
     private long lastProgressNanos;
+    private boolean warnedOfDeferral;
 
     Report(Context context, boolean json, String noun) {
         this.context = context;
@@ -58,6 +59,13 @@ final class Report {
                                         .take()
                                 : "store: " + message);
         context.err().flush();
+    }
+
+    void warnOfDeferral() {
+        if (!warnedOfDeferral) {
+            warn("the source is shrinking, so deletions wait for the final run; --allow-deletions follows them all");
+            warnedOfDeferral = true;
+        }
     }
 
     void comparison(String type, Tally tally, List<String> notes) throws IOException {
@@ -120,13 +128,14 @@ final class Report {
         print("following", writes(tally) + omissions(tally) + "; waiting for changes", tally, List.of());
     }
 
-    void verified(Tally tally) throws IOException {
+    void verified(Tally tally, List<String> unchecked) throws IOException {
         print(
                 "verified",
                 "the source and Store have the same " + size(tally)
-                        + ofCatalog(tally, catalog -> " and " + catalogSize(catalog)) + omissions(tally),
+                        + ofCatalog(tally, catalog -> " and " + catalogSize(catalog)) + omissions(tally)
+                        + (unchecked.isEmpty() ? "" : "; not checked: " + String.join(", and ", unchecked)),
                 tally,
-                List.of());
+                unchecked.stream().map(part -> "Not checked: " + part + ".").toList());
     }
 
     private static String omissions(Tally tally) {
@@ -138,7 +147,8 @@ final class Report {
 
     private static String writes(Tally tally) {
         return tally.count(Finding.MISSING) + " created, " + tally.count(Finding.DIFFERENT) + " updated, "
-                + tally.count(Finding.EXTRA) + " deleted"
+                + (tally.count(Finding.EXTRA) - tally.deferred) + " deleted"
+                + (tally.deferred == 0 ? "" : ", " + tally.deferred + " left for the final run to delete")
                 + ofCatalog(tally, catalog -> "; in the catalog " + writes(catalog));
     }
 

@@ -56,6 +56,11 @@ interface Source extends AutoCloseable {
     /** Sentences for the plan about the state that no migration from this source copies. */
     List<String> notes();
 
+    /** What no comparison with this source can see. The line {@code verified} names it. */
+    default List<String> unchecked() {
+        return List.of();
+    }
+
     /** Null unless Consul's catalog is copied with the entries. */
     default @Nullable CatalogMigration catalog() {
         return null;

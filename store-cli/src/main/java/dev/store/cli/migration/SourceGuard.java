@@ -4,37 +4,33 @@ import com.google.protobuf.ByteString;
 import dev.store.cli.command.Input;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Protects the copy from a source that was replaced, rolled back or cleared. Its checks precede the writes that they concern. */
 final class SourceGuard {
-    /** The loss of a key that would expire this soon is no loss. */
-    private static final long SHORT_LEASE_MILLIS = 60_000;
 
-    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int ALLOWANCE_DIVISOR = 10;
+    private static final int MAX_ALLOWANCE = 100;
 
     private final Mirror mirror;
     private final Importer importer;
     private final boolean allowsDeletions;
     private boolean allowsOtherSource;
 
-    /** The largest size of the copy in this run, and the entries lost since. Unlike the peak, these include keys on long leases. */
-    private long largest;
+    /** The lasting entries whose deletion this run has followed, less those that were created since. */
+    private long shrunk;
 
-    private long lostSinceLargest;
-
-    /** The number of deletions that are held back, since when, and when it last grew. */
-    private int held;
-
-    private long heldSinceNanos;
-    private long grownNanos;
-    private long createdWhileHeld;
+    /** The lasting entries that only the copy still has. Their leases need not be read again. */
+    private Set<ByteString> deferred = Set.of();
 
     SourceGuard(Mirror mirror, Importer importer, Consents consents) {
         this.mirror = mirror;
@@ -106,19 +102,16 @@ final class SourceGuard {
      */
     void requireMostKept(Collection<ByteString> deleted, long durableLeft, boolean sourceIsEmpty) {
         long peak = Math.max(mirror.origin().peak(), durableLeft);
-        long lost = allowsDeletions ? 0 : countLost(deleted);
+        long lost = allowsDeletions ? 0 : lasting(deleted).size();
         if (lost > 0 && sourceIsEmpty) {
-            throw cleared("the source has no data any more, or hides it from this credential");
+            throw stop("the source has no data any more, or hides it from this credential");
         }
         long size = mirror.keys().size();
-        lostSinceLargest = lost + (size >= largest ? 0 : Math.min(lostSinceLargest, largest - size));
-        largest = Math.max(largest, size);
-        if (isMost(lost, size) || (lost > 0 && isMost(lostSinceLargest, largest))) {
-            throw cleared("the source no longer has " + lostSinceLargest + " of the " + largest
-                    + " copied entries, or hides them");
+        if (isMost(lost, size)) {
+            throw stop("the source no longer has " + lost + " of the " + size + " copied entries, or hides them");
         }
         if (lost > 0 && isMost(peak - durableLeft, peak)) {
-            throw cleared("the source has shrunk from " + peak + " to " + durableLeft + " entries");
+            throw stop("the source has shrunk from " + peak + " to " + durableLeft + " entries");
         }
         mirror.setOrigin(mirror.origin().withPeak(allowsDeletions ? durableLeft : peak));
     }
@@ -127,21 +120,22 @@ final class SourceGuard {
         return part > 1 && 2 * part > whole;
     }
 
-    private long countLost(Collection<ByteString> deleted) {
-        Map<Long, Boolean> lasting = new HashMap<>();
-        long lost = 0;
-        for (ByteString key : deleted) {
-            Fingerprint copy = Objects.requireNonNull(mirror.get(key));
-            Expiry expiry = copy.expiry();
-            boolean lasts = expiry == null
-                    || (expiry.leaseId() == 0
-                            ? copy.metadata().znode().mtime() + expiry.ttlMillis() - System.currentTimeMillis()
-                                    > SHORT_LEASE_MILLIS
-                            : lasting.computeIfAbsent(
-                                    expiry.leaseId(), id -> importer.remainingMillis(id) > SHORT_LEASE_MILLIS));
-            lost += lasts ? 1 : 0;
+    private Set<ByteString> lasting(Collection<ByteString> keys) {
+        Map<Long, Long> leases = new HashMap<>();
+        return keys.stream()
+                .filter(key -> deferred.contains(key) || remainingMillis(key, leases) > Expiry.SOON_MILLIS)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private long remainingMillis(ByteString key, Map<Long, Long> leases) {
+        Fingerprint copy = Objects.requireNonNull(mirror.get(key));
+        Expiry expiry = copy.expiry();
+        if (expiry == null) {
+            return Long.MAX_VALUE;
         }
-        return lost;
+        return expiry.leaseId() == 0
+                ? copy.metadata().znode().mtime() + expiry.ttlMillis() - System.currentTimeMillis()
+                : leases.computeIfAbsent(expiry.leaseId(), importer::remainingMillis);
     }
 
     static LocalFailure cleared(String message) {
@@ -152,20 +146,40 @@ final class SourceGuard {
                 ExitCode.CONFLICT);
     }
 
+    /** The number of entries by which a run that follows may shrink a copy. */
+    static long allowance(long size) {
+        return Math.min(MAX_ALLOWANCE, Math.max(1, size / ALLOWANCE_DIVISOR));
+    }
+
     /**
-     * Whether a run that follows should hold its deletions back. While more keep arriving, a client may be clearing the source
-     * key by key, and the whole series is judged together. A source that creates half as many entries as it deletes is not being cleared.
+     * Chooses the deletions that a run that follows copies now. The start of a slow clearing looks like ordinary deletions, so the
+     * copy shrinks only by an allowance. Beyond it, each deletion waits for a new entry or for the final run.
+     *
+     * @param deleted all keys that only the copy has; a znode's children precede it
      */
-    boolean holdsBack(int deletions, long created) {
-        long now = System.nanoTime();
-        heldSinceNanos = held == 0 ? now : heldSinceNanos;
-        grownNanos = deletions > held ? now : grownNanos;
-        createdWhileHeld = created + (held == 0 ? 0 : createdWhileHeld);
-        boolean holds = !allowsDeletions
-                && deletions > 2 * createdWhileHeld
-                && now - grownNanos < QUIET_NANOS
-                && now - heldSinceNanos < MAX_HOLD_NANOS;
-        held = holds ? deletions : 0;
-        return holds;
+    List<ByteString> followed(Collection<ByteString> deleted) {
+        Set<ByteString> waiting = lasting(allowsDeletions ? List.of() : deleted);
+        shrunk -= mirror.takeCreated();
+        boolean allFit = shrunk + waiting.size() <= allowance(mirror.keys().size() + Math.max(0, shrunk));
+        List<ByteString> followed = new ArrayList<>();
+        for (ByteString key : deleted) {
+            // A container may have children that wait, so only keys on short leases can skip the queue.
+            if (allFit || shrunk < 0 || (!waiting.contains(key) && isLeased(key))) {
+                followed.add(key);
+                shrunk += waiting.remove(key) ? 1 : 0;
+            }
+        }
+        shrunk = Math.max(0, shrunk);
+        deferred = waiting;
+        return followed;
+    }
+
+    private boolean isLeased(ByteString key) {
+        return Expiry.leaseOf(Objects.requireNonNull(mirror.get(key)).expiry()) != 0;
+    }
+
+    /** Also names the deletions that were followed before the clearing showed. */
+    private LocalFailure stop(String message) {
+        return cleared(message + (shrunk == 0 ? "" : "; this run has already deleted " + shrunk + " in Store"));
     }
 }

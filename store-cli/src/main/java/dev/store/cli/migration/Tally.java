@@ -35,6 +35,9 @@ final class Tally {
 
     long bytes;
 
+    /** The entries that are only in Store, and that a run that follows has not deleted. */
+    long deferred;
+
     /** The same counts for the nodes, services and checks of Consul's catalog; null if it is not compared. */
     @Nullable
     Tally catalog;

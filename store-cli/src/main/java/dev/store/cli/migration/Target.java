@@ -24,6 +24,12 @@ interface Target {
             return after == null ? key.size() : after.bytes();
         }
 
+        boolean createsLastingEntry() {
+            return before == null
+                    && after != null
+                    && (after.expiry() == null || after.expiry().ttlMillis() > Expiry.SOON_MILLIS);
+        }
+
         boolean mayHaveExpired() {
             return before != null && before.expiry() != null;
         }

@@ -38,6 +38,12 @@ final class ZooKeeperSource implements Source {
     }
 
     @Override
+    public List<String> unchecked() {
+        return List.of(
+                "which znodes have a TTL or are containers (ZooKeeper hides it; only those named by --ttl or --container expire)");
+    }
+
+    @Override
     public Source.Position position() {
         return new Source.Position(server.address().toString(), "", connection.sync(root));
     }

@@ -14,11 +14,17 @@ import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
+import io.grpc.StatusException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -108,6 +114,25 @@ final class EtcdClient implements Client {
     @Override
     public String state() {
         return Long.toString(range("none").getHeader().getRevision());
+    }
+
+    long countAt(String key, long revision) {
+        return keys().range(RangeRequest.newBuilder()
+                        .setKey(bytes(key))
+                        .setRevision(revision)
+                        .build())
+                .getCount();
+    }
+
+    /** The first response of a watch after its creation. */
+    WatchResponse watchFrom(String key, long revision) throws InterruptedException, StatusException {
+        var watch = ClientCalls.blockingBidiStreamingCall(
+                channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withDeadlineAfter(Await.TIMEOUT));
+        WatchRequest.Builder request = WatchRequest.newBuilder();
+        request.getCreateRequestBuilder().setKey(bytes(key)).setStartRevision(revision);
+        watch.write(request.build());
+        watch.read();
+        return watch.read();
     }
 
     private RangeResponse range(String prefix) {

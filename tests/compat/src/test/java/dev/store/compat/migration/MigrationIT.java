@@ -1,16 +1,13 @@
 package dev.store.compat.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.harness.Await;
 import dev.store.harness.ChildProcesses;
-import dev.store.harness.Distribution;
-import dev.store.harness.ExternalCommand;
-import dev.store.harness.ExternalCommand.Result;
 import dev.store.harness.ExternalCommand.Running;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -20,65 +17,14 @@ import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code store migrate} against the real servers, and reads the result as their clients do. Each test has its own prefix. */
-class MigrationIT {
+class MigrationIT extends MigrationFixture {
     private static final String TLS = " --ca ca.pem --source-ca ca.pem --source-cert identity.pem";
     private static final int KEYS = 300;
-
-    private static Path directory;
-    private static Servers servers;
-    private static ExternalCommand store;
-    private static String administrator;
-
-    @BeforeAll
-    static void start(@TempDir Path temporary) throws Exception {
-        directory = temporary;
-        servers = new Servers(directory);
-        store = new ExternalCommand(
-                List.of(Distribution.find().command().toString()),
-                directory,
-                Map.of(
-                        "STORE_ENDPOINTS",
-                        "127.0.0.1:" + servers.store,
-                        "STORE_TIMEOUT",
-                        "60s",
-                        "STORE_CONFIG",
-                        directory.resolve("contexts.yaml").toString()));
-        servers.start();
-        administrator = createToken("administrator");
-        run(0, "role add narrow");
-        run(0, "role grant narrow read,write -n migrations");
-        run(0, "role grant narrow read,write etcd/narrow/ --prefix");
-        createToken("narrow");
-        run(0, "access mode enforce --token @administrator");
-        Files.writeString(directory.resolve("etcd-user"), "\ufeffreader:secret\r\n");
-        Files.writeString(directory.resolve("zookeeper-user"), "app:secret\n");
-        Files.writeString(directory.resolve("wrong"), "reader:wrong");
-        createConsulUser();
-    }
-
-    private static void createConsulUser() throws IOException {
-        ConsulClient consul = new ConsulClient(servers.consul, "root");
-        String policy = consul.create("acl/policy", """
-                {"Name": "reader", "Rules": "key_prefix \\"consul/\\" {policy = \\"read\\"} session_prefix \\"\\" {policy = \\"read\\"}"}
-                """, "ID");
-        Files.writeString(
-                directory.resolve("consul-user"),
-                consul.create("acl/token", "{\"Policies\": [{\"ID\": \"" + policy + "\"}]}", "SecretID"));
-    }
-
-    @AfterAll
-    static void stop() {
-        store.close();
-        servers.close();
-    }
 
     @Test
     void etcdIsCopiedUnderWritesByAUserThatCanOnlyRead() {
@@ -106,7 +52,7 @@ class MigrationIT {
                         "consul/live/",
                         source,
                         new ConsulClient(servers.store, administrator)))
-                .contains("Consul may hide keys");
+                .contains("Consul may hide keys", "; not checked: the catalog, and keys");
     }
 
     @Test
@@ -131,7 +77,7 @@ class MigrationIT {
             source.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN);
             source.delete(source.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN));
             assertThat(switchOver("zookeeper", servers.zooKeeperTls, "/live/", source, target))
-                    .contains("1 ephemeral, not copied");
+                    .contains("1 ephemeral, not copied; not checked: which znodes have a TTL");
             assertThat(target.create("/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL, ZooKeeperClient.OPEN))
                     .endsWith("n-0000000003");
         }
@@ -148,6 +94,8 @@ class MigrationIT {
 
         Running resumed = store.start(Servers.words(command + " --follow"));
         writeUntil(resumed, source, prefix, random, () -> resumed.printed().contains("waiting for changes"));
+        // New entries release the deletions that have exceeded the allowance.
+        IntStream.range(KEYS, KEYS * 3 / 2).forEach(i -> source.put(prefix + i, "added"));
         source.put(prefix + "late", "value");
         source.delete(prefix + 0);
         awaitEqual(resumed, source, target, prefix);
@@ -293,11 +241,16 @@ class MigrationIT {
             String prefix = fill(system, source, "cleared", 10);
             String command = migrate(system, prefix);
             Running cleared = follow(command);
-            IntStream.range(0, 9).forEach(i -> source.delete(prefix + i));
+            source.delete(prefix + 0);
+            awaitEqual(cleared, source, target, prefix);
+            Set<String> kept = target.read(prefix).keySet();
+            source.delete(prefix + 1);
+            await(cleared, () -> cleared.printed().contains("deletions wait"));
+            IntStream.range(2, 9).forEach(i -> source.delete(prefix + i));
 
             assertThat(cleared.end().exitCode()).as(cleared.printed()).isEqualTo(5);
             assertThat(run(5, command)).contains("--allow-deletions");
-            assertThat(target.read(prefix)).containsKeys(prefix + 5, prefix + 8);
+            assertThat(target.read(prefix)).containsOnlyKeys(kept);
 
             Running disturbed = follow(command + " --allow-deletions");
             assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
@@ -316,6 +269,8 @@ class MigrationIT {
             source.delete("etcd/slow/0");
             awaitEqual(migration, source, target, "etcd/slow/");
             source.delete("etcd/slow/1");
+            await(migration, () -> migration.printed().contains("deletions wait"));
+            source.delete("etcd/slow/2");
 
             assertThat(migration.end().exitCode()).as(migration.printed()).isEqualTo(5);
             assertThat(target.read("etcd/slow/")).hasSize(2);
@@ -373,6 +328,24 @@ class MigrationIT {
     }
 
     @Test
+    void revisionsOfTheSourceAreCompactedOnlyUnderTheMigratedPrefix() throws Exception {
+        try (Client source = source("etcd");
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            target.put("neighbour", "value");
+            long own = Long.parseLong(target.state());
+            run(0, migrate("etcd", fill("etcd", source, "past", 30)));
+            long last = Long.parseLong(source.state());
+
+            assertThatThrownBy(() -> target.countAt("etcd/past/0", last)).hasMessageContaining("compacted");
+            long start = target.watchFrom("etcd/past/deleted", last + 1).getCompactRevision();
+            assertThat(start).isGreaterThan(last + 1);
+            assertThat(target.countAt("etcd/past/0", start)).isOne();
+            assertThat(target.countAt("neighbour", own)).isOne();
+            assertThat(target.watchFrom("neighbour", own).getEventsCount()).isOne();
+        }
+    }
+
+    @Test
     void aCopyThatExceedsAQuotaIsNotBegun() {
         try (Client source = source("consul")) {
             IntStream.range(0, 3).forEach(i -> source.put("consul/quota/" + i, "x".repeat(300_000)));
@@ -414,78 +387,5 @@ class MigrationIT {
                         "migrate from zookeeper 127.0.0.1:" + servers.storeZooKeeper + " --target 127.0.0.1:"
                                 + servers.zooKeeper))
                 .contains("is not Store's ZooKeeper port");
-    }
-
-    private static Client source(String system) {
-        return switch (system) {
-            case "etcd" -> new EtcdClient(servers.etcd).asRoot();
-            case "consul" -> new ConsulClient(servers.consul, "root");
-            default -> new ZooKeeperClient(servers.zooKeeper, "app:secret");
-        };
-    }
-
-    private static Client target(String system) {
-        return switch (system) {
-            case "etcd" -> new EtcdClient(servers.store).withToken(administrator);
-            case "consul" -> new ConsulClient(servers.store, administrator);
-            default -> new ZooKeeperClient(servers.storeZooKeeper, "store-token:" + administrator);
-        };
-    }
-
-    /** Writes numbered entries, and returns their prefix. */
-    private static String fill(String system, Client source, String name, int count) {
-        String parent = (system.equals("zookeeper") ? "" : system) + "/" + name;
-        source.put(parent, "parent");
-        IntStream.range(0, count).forEach(i -> source.put(parent + "/" + i, "value"));
-        return parent + "/";
-    }
-
-    private static Running follow(String command) {
-        Running migration = store.start(Servers.words(command + " --follow"));
-        await(migration, () -> migration.printed().contains("waiting for changes"));
-        return migration;
-    }
-
-    private static String migrate(String system, String prefix) {
-        return migrate(
-                system,
-                system.equals("etcd") ? servers.etcd : system.equals("consul") ? servers.consul : servers.zooKeeper,
-                prefix);
-    }
-
-    private static String migrate(String system, int port, String prefix) {
-        return "migrate from %s 127.0.0.1:%d --prefix %s --token @administrator --source-credential %s-user"
-                        .formatted(system, port, prefix, system)
-                + (system.equals("zookeeper") ? " --target 127.0.0.1:" + servers.storeZooKeeper : "");
-    }
-
-    private static void awaitEqual(Running migration, Client source, Client target, String prefix) {
-        Map<String, String> expected = source.read(prefix);
-        await(migration, () -> target.read(prefix).equals(expected));
-    }
-
-    private static void await(Running migration, BooleanSupplier done) {
-        Await.until(
-                Await.TIMEOUT,
-                "progress of the migration",
-                () -> !migration.process().isAlive() || done.getAsBoolean());
-        assertThat(migration.process().isAlive()).as(migration.printed()).isTrue();
-    }
-
-    /** Creates a token with one role, and saves it in a file of that name. */
-    private static String createToken(String role) throws IOException {
-        String token = run(0, "token create " + role + " --role " + role)
-                .lines()
-                .filter(line -> line.matches("\\S+"))
-                .findFirst()
-                .orElseThrow();
-        Files.writeString(directory.resolve(role), token);
-        return token;
-    }
-
-    private static String run(int exitCode, String command) {
-        Result result = store.run(Servers.words(command));
-        assertThat(result.exitCode()).as("%s: %s", command, result.output()).isEqualTo(exitCode);
-        return result.output();
     }
 }
