@@ -23,6 +23,7 @@ final class ChangeCopier implements Source.ChangeSink {
     /** The deletions that the guard has not passed yet. */
     private final Set<ByteString> deleted = new LinkedHashSet<>();
 
+    private boolean hasNewDeletions;
     private long changes;
     private long flushedChanges;
     private long checkedNanos = System.nanoTime();
@@ -45,6 +46,10 @@ final class ChangeCopier implements Source.ChangeSink {
 
     @Override
     public void put(Entry entry) {
+        if (hasNewDeletions && deleted.contains(entry.key())) {
+            // An application may be writing its defaults into a source that was just cleared.
+            requireMostKept();
+        }
         deleted.remove(entry.key());
 
         mirror.write(entry.key(), entry);
@@ -57,7 +62,7 @@ final class ChangeCopier implements Source.ChangeSink {
             // This only drops a queued creation.
             mirror.write(key, null);
         } else {
-            deleted.add(key);
+            hasNewDeletions |= deleted.add(key);
         }
         progress.accept(++changes);
     }
@@ -102,7 +107,8 @@ final class ChangeCopier implements Source.ChangeSink {
         }
     }
 
-    private void flushDeletions() {
+    private void requireMostKept() {
+        hasNewDeletions = false;
         long durable = deleted.stream()
                 .filter(key -> Objects.requireNonNull(mirror.get(key)).isDurable())
                 .count();
@@ -110,6 +116,10 @@ final class ChangeCopier implements Source.ChangeSink {
                 deleted,
                 mirror.durableCount() - durable,
                 deleted.size() == mirror.keys().size());
+    }
+
+    private void flushDeletions() {
+        requireMostKept();
         for (ByteString key : guard.followed(deleted)) {
             deleted.remove(key);
             mirror.write(key, null);

@@ -40,6 +40,7 @@ final class Checkpoint {
 
     private Origin storedOrigin = Origin.NONE;
     private long storedSum;
+    private long storedAtMillis;
 
     Checkpoint(Transactions store, String key) {
         this.store = store;
@@ -50,6 +51,7 @@ final class Checkpoint {
     void load() {
         KeyValue entry = store.get(NAMESPACE, key).getEntry();
         revision = entry.getModRevision();
+        storedAtMillis = entry.getModifiedAtMs();
         inherited.clear();
         if (revision == 0) {
             return;
@@ -93,6 +95,11 @@ final class Checkpoint {
     /** Fails if the caller may not write the checkpoint. Store authorizes both branches of a transaction, and this one never runs. */
     void requireWritable() {
         store.commit(NAMESPACE, Txn.newBuilder().addOtherwise(Transactions.write(key, ByteString.EMPTY)));
+    }
+
+    /** The age of the checkpoint that was loaded. */
+    long ageMillis() {
+        return System.currentTimeMillis() - storedAtMillis;
     }
 
     boolean hasOrigin(Origin origin) {

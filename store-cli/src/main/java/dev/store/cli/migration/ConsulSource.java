@@ -172,6 +172,12 @@ final class ConsulSource implements Source {
         });
     }
 
+    /** A deletion raises the index of its prefix, until Consul drops the tombstone. */
+    @Override
+    public boolean hasForgotten(ByteString key, long revision) {
+        return Long.parseLong(scanIndex) < revision;
+    }
+
     @Override
     public void follow(Source.ChangeSink sink) {
         String query = keysPath + "?keys&separator=/&wait=3s&index=" + ConsulApi.encode(scanIndex);

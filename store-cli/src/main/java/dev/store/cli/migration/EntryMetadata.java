@@ -24,6 +24,11 @@ record EntryMetadata(long created, long modified, long version, Znode znode) {
         return Math.max(modified, znode.pzxid);
     }
 
+    boolean hasOnlyLostChildrenSince(EntryMetadata earlier) {
+        Znode before = new Znode(znode.ctime, znode.mtime, znode.aversion, znode.sequence, earlier.znode.pzxid);
+        return znode.pzxid > before.pzxid && earlier.equals(new EntryMetadata(created, modified, version, before));
+    }
+
     /** Whether one history can lead from an earlier state of the same key to this one. */
     boolean canFollow(EntryMetadata earlier) {
         if (created != earlier.created) {

@@ -234,6 +234,26 @@ final class EtcdSource implements Source {
     }
 
     @Override
+    public boolean hasForgotten(ByteString key, long revision) {
+        try {
+            return range(
+                                    RangeRequest.newBuilder()
+                                            .setKey(key)
+                                            .setRevision(revision)
+                                            .setCountOnly(true),
+                                    server.bulkTimeoutMillis())
+                            .getCount()
+                    == 0;
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
+                // A compacted history shows nothing.
+                return false;
+            }
+            throw failure(e.getStatus());
+        }
+    }
+
+    @Override
     public void follow(Source.ChangeSink sink) {
         WatchRequest.Builder request = WatchRequest.newBuilder();
         request.getCreateRequestBuilder()

@@ -16,6 +16,9 @@ record Expiry(long leaseId, long ttlMillis, long deadlineNanos) {
     /** The loss of an entry that would expire this soon is no loss. All other entries are <em>lasting</em>. */
     static final long SOON_MILLIS = 60_000;
 
+    /** A key whose lease has more time left is data, such as a token, and not the heartbeat of a running program. */
+    static final long LONG_MILLIS = 600_000;
+
     static Expiry ofZnode(long ttlMillis) {
         return new Expiry(0, ttlMillis, 0);
     }
@@ -28,6 +31,10 @@ record Expiry(long leaseId, long ttlMillis, long deadlineNanos) {
     /** Store itself compares the TTL of a lease, whenever the lease is imported. */
     static boolean same(@Nullable Expiry one, @Nullable Expiry other) {
         return leaseOf(one) == 0 ? Objects.equals(one, other) : leaseOf(one) == leaseOf(other);
+    }
+
+    boolean isLongLease() {
+        return leaseId != 0 && toLease().getRemainingMs() > LONG_MILLIS;
     }
 
     ImportedLease toLease() {

@@ -8,7 +8,6 @@ import dev.store.api.v1.CheckImportResponse;
 import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportRequest;
 import dev.store.api.v1.ImportResponse;
-import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.ListWritesRequest;
 import dev.store.api.v1.ListWritesResponse;
 import dev.store.cli.call.BlockingClient;
@@ -31,6 +30,8 @@ final class Importer {
 
     private static final long UNKNOWN = -1;
 
+    final TargetLeases leases;
+
     private final BlockingClient client;
     private final Transactions transactions;
     private final String namespace;
@@ -47,6 +48,7 @@ final class Importer {
     private long storeRevision;
 
     Importer(BlockingClient client, Transactions transactions, String namespace, Target target, boolean follows) {
+        this.leases = new TargetLeases(client, namespace);
         this.client = client;
         this.transactions = transactions;
         this.namespace = namespace;
@@ -174,24 +176,6 @@ final class Importer {
         }
     }
 
-    /** The time that a lease has left in Store; 0 if it has expired. */
-    long remainingMillis(long leaseId) {
-        try {
-            return client.unary(
-                            Methods.leaseTimeToLive(),
-                            LeaseTimeToLiveRequest.newBuilder()
-                                    .setNamespace(namespace)
-                                    .setLeaseId(leaseId)
-                                    .build())
-                    .getRemainingMs();
-        } catch (StoreException e) {
-            if (e.code() != ErrorCode.LEASE_NOT_FOUND) {
-                throw e;
-            }
-            return 0;
-        }
-    }
-
     /** Makes a call, and adds the remedy to the errors that have one. */
     static <R> R explained(Supplier<R> call) {
         try {
@@ -216,7 +200,7 @@ final class Importer {
         return new LocalFailure(
                 "PERMISSION_DENIED",
                 message,
-                "Use a --token with the grant `store role grant ROLE read,write,manage PREFIX --prefix`. Znodes with ACLs need it even if access control is off.",
+                "Use a --token with the grant `store role grant ROLE read,write,manage PREFIX --prefix`. Znodes with ACLs need it even if access control is off. Znodes that register a service also need write on it (--kind services).",
                 ExitCode.DENIED);
     }
 }

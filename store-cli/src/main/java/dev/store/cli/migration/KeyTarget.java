@@ -13,8 +13,12 @@ import dev.store.api.v1.RangeResult;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The keys of one namespace under a prefix, as the etcd and Consul adapters store them. */
@@ -27,6 +31,9 @@ final class KeyTarget implements Target {
     private final String namespace;
     private final ByteString prefix;
     private final boolean consul;
+
+    /** The keys on other clients' leases that the last scan has skipped. */
+    private final Set<ByteString> ephemeral = new HashSet<>();
 
     KeyTarget(BlockingClient client, String namespace, ByteString prefix, boolean consul) {
         this.client = client;
@@ -55,6 +62,8 @@ final class KeyTarget implements Target {
                 .setLimit(Limits.PAGE_ENTRIES);
         // A key is held back until the next one is known, because its companion key follows it.
         Entry held = null;
+        Map<Long, Long> remainingMillis = new HashMap<>();
+        ephemeral.clear();
         RangeResult page;
         do {
             page = client.unary(
@@ -67,7 +76,9 @@ final class KeyTarget implements Target {
             for (KeyValue stored : page.getEntriesList()) {
                 if (consul && held != null && stored.getKey().equals(held.key().concat(META))) {
                     held = new Entry(held.key(), held.value(), stored.getValue(), held.metadata(), held.expiry());
-                } else if (stored.getLeaseId() == 0 || stored.hasImportRevision()) {
+                } else if (isEphemeral(stored, remainingMillis)) {
+                    ephemeral.add(stored.getKey());
+                } else {
                     Optional.ofNullable(held).ifPresent(entries);
                     held = entry(stored);
                 }
@@ -78,17 +89,30 @@ final class KeyTarget implements Target {
         return page.getRevision();
     }
 
+    private boolean isEphemeral(KeyValue stored, Map<Long, Long> remainingMillis) {
+        return stored.getLeaseId() != 0
+                && !stored.hasImportRevision()
+                && (consul
+                        || remainingMillis.computeIfAbsent(
+                                        stored.getLeaseId(), new TargetLeases(client, namespace)::remainingMillis)
+                                <= Expiry.LONG_MILLIS);
+    }
+
+    /** Another client's key gets no expiry, so that the checkpoint notices it. */
     private static Entry entry(KeyValue stored) {
         return new Entry(
                 stored.getKey(),
                 stored.getValue(),
                 ByteString.EMPTY,
                 EntryMetadata.ofKey(stored.getCreateRevision(), stored.getModRevision(), stored.getVersion()),
-                stored.getLeaseId() == 0 ? null : new Expiry(stored.getLeaseId(), 0, 0));
+                stored.getLeaseId() == 0 || !stored.hasImportRevision() ? null : new Expiry(stored.getLeaseId(), 0, 0));
     }
 
     @Override
     public void encode(Target.Change change, ImportBatch.Builder batch) {
+        if (ephemeral.contains(change.key())) {
+            throw Target.changed(": it holds " + Report.printable(change.key()) + " on a lease");
+        }
         Fingerprint before = change.before();
         Entry after = change.after();
         ImportedKey.Builder key = ImportedKey.newBuilder()

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Migration {
     private static final long PAUSE_MILLIS = 1_000;
 
+    /** A restored cluster derives its first revision from the clock (ADR 0017), which is sure to exceed only this one. */
+    private static final long HIGH_REVISION = 1L << 41;
+
     private final Source source;
     private final Mirror mirror;
     private final Report report;
@@ -59,7 +62,7 @@ final class Migration {
             approve(plan);
         }
         Tally result = plan.pass.tally;
-        if (plan.pass.differsWithoutLeases || (plan.catalog != null && !plan.catalog.changes.isEmpty())) {
+        if (plan.pass.differsWithoutExpiry || (plan.catalog != null && !plan.catalog.changes.isEmpty())) {
             report.comparison("differences", result, List.of());
             throw new LocalFailure(
                     "SOURCE_CHANGED",
@@ -88,16 +91,22 @@ final class Migration {
     }
 
     private void print(Plan plan) throws IOException {
+        List<String> notes = new ArrayList<>(source.notes());
+        if (plan.position.revision() > HIGH_REVISION) {
+            notes.add(
+                    "Warning: Store's revision will exceed " + plan.position.revision()
+                            + ". Take a new backup afterwards, because restoring an older one can take the fencing tokens of all namespaces back.");
+        }
         if (plan.refusal == null) {
-            report.comparison("plan", plan.pass.tally, source.notes());
+            report.comparison("plan", plan.pass.tally, notes);
         } else {
-            report.refusedPlan(plan.pass.tally, source.notes(), plan.refusal);
+            report.refusedPlan(plan.pass.tally, notes, plan.refusal);
         }
     }
 
     /** Fails unless a plan may be carried out. */
     private void approve(Plan plan) {
-        guard.requireSameHistory(plan.position, plan.pass);
+        guard.requireSameHistory(source, plan);
         requireNoLoss(plan.pass);
         if (catalog != null && plan.catalog != null) {
             catalog.approve(plan.catalog);
@@ -137,7 +146,7 @@ final class Migration {
         }
         mirror.flush();
         parents.forEach(parent -> mirror.write(parent.key(), parent));
-        mirror.settle();
+        mirror.settle(plan.position.revision());
         importer.extend(List.copyOf(pass.leases.values()));
         if (defers && !consents.deletions && plan.catalog != null && plan.catalog.exceedsAllowance()) {
             pass.tally.catalog = null;

@@ -103,6 +103,16 @@ final class Mirror {
         origin = other;
     }
 
+    /** Stores that the source has gone back, because its next writes can hide that. */
+    void saveRollback() {
+        origin = origin.asRolledBack();
+        checkpoint.save(origin, sum, List.of());
+    }
+
+    long checkpointAgeMillis() {
+        return checkpoint.ageMillis();
+    }
+
     long durableCount() {
         return durable;
     }
@@ -174,6 +184,11 @@ final class Mirror {
 
         sum += checkpoint.sum(added.values());
         checkpoint.save(origin, sum, List.of());
+        pending.values().stream()
+                .mapToLong(Target.Change::leftLease)
+                .filter(lease -> lease != 0)
+                .distinct()
+                .forEach(importer.leases::revokeIfUnused);
         pending.clear();
         pendingBytes = 0;
     }
@@ -184,9 +199,9 @@ final class Mirror {
     }
 
     /** Writes the queued changes at the end of a pass, and leaves nothing in doubt. */
-    void settle() {
+    void settle(long startRevision) {
         flush();
-        origin = origin.asExact();
+        origin = origin.settled(startRevision);
         if (checkpoint.dropInherited() || (!entries.isEmpty() && !checkpoint.hasOrigin(origin))) {
             sum = checkpoint.sum(entries.values());
             checkpoint.save(origin, sum, List.of());

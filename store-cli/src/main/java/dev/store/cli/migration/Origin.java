@@ -11,10 +11,13 @@ import java.io.IOException;
  * @param revision the highest revision that was seen
  * @param peak the highest number of durable entries since the operator last allowed deletions
  * @param exact whether all entries of the copy have revisions of this source
+ * @param complete the copy has had every entry that is unchanged since this revision
+ * @param rolledBack whether the last run has seen the source at an earlier revision
  */
-record Origin(String address, String cluster, long revision, long peak, boolean exact) {
+record Origin(
+        String address, String cluster, long revision, long peak, boolean exact, long complete, boolean rolledBack) {
     /** The origin of an empty target. */
-    static final Origin NONE = new Origin("", "", 0, 0, true);
+    static final Origin NONE = new Origin("", "", 0, 0, true, 0, false);
 
     /** This format has only the address. Its copies have no revisions of the source. */
     private static final int FIRST_FORMAT = 1;
@@ -24,8 +27,16 @@ record Origin(String address, String cluster, long revision, long peak, boolean 
     /** Reads the beginning of a checkpoint. */
     static Origin read(DataInputStream in) throws IOException {
         return switch (in.readInt()) {
-            case FIRST_FORMAT -> new Origin(in.readUTF(), "", 0, 0, false);
-            case FORMAT -> new Origin(in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), in.readBoolean());
+            case FIRST_FORMAT -> new Origin(in.readUTF(), "", 0, 0, false, 0, false);
+            case FORMAT ->
+                new Origin(
+                        in.readUTF(),
+                        in.readUTF(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readBoolean(),
+                        in.readLong(),
+                        in.readBoolean());
             default -> throw new IOException("unknown format");
         };
     }
@@ -37,17 +48,24 @@ record Origin(String address, String cluster, long revision, long peak, boolean 
         out.writeLong(revision);
         out.writeLong(peak);
         out.writeBoolean(exact);
+        out.writeLong(complete);
+        out.writeBoolean(rolledBack);
     }
 
     Origin reached(long other) {
-        return new Origin(address, cluster, Math.max(revision, other), peak, exact);
+        return new Origin(address, cluster, Math.max(revision, other), peak, exact, complete, rolledBack);
     }
 
     Origin withPeak(long other) {
-        return new Origin(address, cluster, revision, other, exact);
+        return new Origin(address, cluster, revision, other, exact, complete, rolledBack);
     }
 
-    Origin asExact() {
-        return new Origin(address, cluster, revision, peak, true);
+    /** The origin after a whole pass that began at a revision. */
+    Origin settled(long start) {
+        return new Origin(address, cluster, revision, peak, true, start, false);
+    }
+
+    Origin asRolledBack() {
+        return new Origin(address, cluster, revision, peak, exact, complete, true);
     }
 }

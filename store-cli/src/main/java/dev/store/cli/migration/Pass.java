@@ -33,8 +33,11 @@ final class Pass implements Source.Sink {
 
     long recreated;
 
-    /** Whether anything differs besides keys on leases, which come and go by themselves. */
-    boolean differsWithoutLeases;
+    /** Whether anything differs besides entries that come and go by themselves. */
+    boolean differsWithoutExpiry;
+
+    /** The long leases that an earlier run has copied, each with a key that Store no longer has. */
+    final Map<Expiry, ByteString> vanished = new HashMap<>();
 
     /** The first entry that cannot have developed from its copy. */
     @Nullable
@@ -63,7 +66,7 @@ final class Pass implements Source.Sink {
                 .toList();
         unseen = Set.of();
         tally.addDeleted(extra);
-        differsWithoutLeases |= !extra.stream().allMatch(key -> isLeasedOrMissing(mirror.get(key)));
+        differsWithoutExpiry |= !extra.stream().allMatch(key -> isLeasedOrMissing(mirror.get(key)));
     }
 
     @Override
@@ -77,7 +80,14 @@ final class Pass implements Source.Sink {
         }
         if (stored == null || !(contentOnly ? stored.hasContentOf(wanted) : stored.isSameAs(wanted))) {
             tally.add(stored == null ? Finding.MISSING : Finding.DIFFERENT, entry.key(), "");
-            differsWithoutLeases |= !isLeasedOrMissing(stored) || !isLeasedOrMissing(wanted);
+            differsWithoutExpiry |= !isDueToExpiry(stored, wanted);
+            Expiry expiry = entry.expiry();
+            if (stored == null
+                    && expiry != null
+                    && expiry.isLongLease()
+                    && entry.metadata().modified() <= mirror.origin().complete()) {
+                vanished.putIfAbsent(expiry, entry.key());
+            }
             puts.accept(new Target.Change(entry.key(), stored, entry));
         }
         if (!contentOnly
@@ -127,6 +137,15 @@ final class Pass implements Source.Sink {
         if (!follows && diverged == null) {
             diverged = key;
         }
+    }
+
+    /** A container without its ephemeral children expires only in Store, which also raises the pzxid of its parent. */
+    private static boolean isDueToExpiry(@Nullable Fingerprint stored, Fingerprint wanted) {
+        if (stored == null) {
+            return wanted.expiry() != null;
+        }
+        return (isLeasedOrMissing(stored) && isLeasedOrMissing(wanted))
+                || (stored.hasContentOf(wanted) && stored.metadata().hasOnlyLostChildrenSince(wanted.metadata()));
     }
 
     private static boolean isLeasedOrMissing(@Nullable Fingerprint entry) {

@@ -69,6 +69,11 @@ interface Source extends AutoCloseable {
     /** Delivers every entry once, and a znode before its children. The scan need not be a snapshot. */
     void scan(Sink sink);
 
+    /** Whether the source, as of the last scan, shows neither the write of a key at a past revision nor a later deletion. */
+    default boolean hasForgotten(ByteString key, long revision) {
+        return false;
+    }
+
     /** Delivers the changes since the start of the last scan. Returns when another scan is needed to find them. */
     void follow(ChangeSink sink);
 

@@ -6,6 +6,8 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,15 +42,63 @@ final class SourceGuard {
     }
 
     /** Fails unless the source continues the history that was copied. Otherwise makes it the origin of the copy. */
-    void requireSameHistory(Source.Position source, Pass pass) {
+    void requireSameHistory(Source source, Plan plan) {
         Origin origin = mirror.origin();
-        String difference = origin.address().isEmpty() ? null : difference(origin, source, pass);
-        if (difference != null && !allowsOtherSource) {
-            throw otherSource(difference);
+        Source.Position now = plan.position;
+        String difference = origin.address().isEmpty() ? null : difference(origin, now, plan.pass);
+        String undone = difference == null ? undone(origin, source, plan.pass) : null;
+        difference = undone == null ? difference : undone;
+        if (!allowsOtherSource) {
+            if (undone == null && now.revision() >= origin.revision()) {
+                requireNoOtherWriter(origin, plan.pass);
+            } else if (now.address().equals(origin.address())) {
+                mirror.saveRollback();
+            }
+            if (difference != null) {
+                throw otherSource(difference);
+            }
         }
         long peak = origin.peak() == 0 ? mirror.durableCount() : origin.peak();
+        boolean exact = origin.exact() && difference == null;
         mirror.setOrigin(new Origin(
-                source.address(), source.cluster(), source.revision(), peak, origin.exact() && difference == null));
+                now.address(), now.cluster(), now.revision(), peak, exact, exact ? origin.complete() : 0, false));
+    }
+
+    /** Finds the writes that the checkpoint's sum cannot show: new counters and versions, and deleted keys on leases. */
+    private void requireNoOtherWriter(Origin origin, Pass pass) {
+        if (pass.diverged != null && origin.exact() && metadata(pass.diverged).newestRevision() > origin.revision()) {
+            throw Target.changed(" at " + Report.printable(pass.diverged));
+        }
+        if (pass.diverged != null || pass.surviving == 0) {
+            return;
+        }
+        pass.vanished.forEach((lease, key) -> {
+            // Holders renew a lease long before its end, so a recent copy of it has not expired.
+            if (mirror.checkpointAgeMillis() < lease.ttlMillis() / 4
+                    || importer.leases.remainingMillis(lease.leaseId()) > 0) {
+                throw Target.changed(": it has deleted " + Report.printable(key) + " or revoked its lease");
+            }
+        });
+    }
+
+    /** Describes copies that a restore of the source has lost, although its revision is not lower; null if there are none. */
+    private @Nullable String undone(Origin origin, Source source, Pass pass) {
+        if (pass.extra.isEmpty() || !origin.exact()) {
+            return null;
+        }
+        ByteString newest = Collections.max(
+                pass.extra, Comparator.comparingLong(key -> metadata(key).modified()));
+        return origin.rolledBack()
+                        || source.hasForgotten(newest, metadata(newest).modified())
+                ? "it lacks " + Report.printable(newest)
+                        + (origin.rolledBack()
+                                ? ", and an earlier run saw its history go back"
+                                : ", and shows no deletion of it")
+                : null;
+    }
+
+    private EntryMetadata metadata(ByteString key) {
+        return Objects.requireNonNull(mirror.get(key)).metadata();
     }
 
     /** Ends the consent to another source, so that it does not cover the next one while the run follows. */
@@ -83,7 +133,7 @@ final class SourceGuard {
     }
 
     private static String diverged(ByteString key) {
-        return Report.printable(key) + " does not follow from its copy (or another client has rewritten that copy)";
+        return Report.printable(key) + " does not follow from its copy";
     }
 
     static LocalFailure otherSource(String difference) {
@@ -102,12 +152,18 @@ final class SourceGuard {
      */
     void requireMostKept(Collection<ByteString> deleted, long durableLeft, boolean sourceIsEmpty) {
         long peak = Math.max(mirror.origin().peak(), durableLeft);
-        long lost = allowsDeletions ? 0 : lasting(deleted).size();
+        Set<ByteString> lasting = lasting(allowsDeletions ? List.of() : deleted);
+        long lost = lasting.size();
         if (lost > 0 && sourceIsEmpty) {
             throw stop("the source has no data any more, or hides it from this credential");
         }
-        long size = mirror.keys().size();
-        if (isMost(lost, size)) {
+        Map<Long, Long> leases = new HashMap<>();
+        long size = lost
+                + mirror.keys().stream()
+                        .filter(key -> !lasting.contains(key) && remainingMillis(key, leases) > Expiry.SOON_MILLIS)
+                        .limit(lost)
+                        .count();
+        if (isMost(lost, size) || (lost == 1 && size == 1 && durableLeft == 0)) {
             throw stop("the source no longer has " + lost + " of the " + size + " copied entries, or hides them");
         }
         if (lost > 0 && isMost(peak - durableLeft, peak)) {
@@ -135,7 +191,7 @@ final class SourceGuard {
         }
         return expiry.leaseId() == 0
                 ? copy.metadata().znode().mtime() + expiry.ttlMillis() - System.currentTimeMillis()
-                : leases.computeIfAbsent(expiry.leaseId(), importer::remainingMillis);
+                : leases.computeIfAbsent(expiry.leaseId(), importer.leases::remainingMillis);
     }
 
     static LocalFailure cleared(String message) {

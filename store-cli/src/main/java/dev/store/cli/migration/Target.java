@@ -30,6 +30,12 @@ interface Target {
                     && (after.expiry() == null || after.expiry().ttlMillis() > Expiry.SOON_MILLIS);
         }
 
+        /** The lease from which this change detaches its key, or 0. */
+        long leftLease() {
+            long lease = before == null ? 0 : Expiry.leaseOf(before.expiry());
+            return after != null && Expiry.leaseOf(after.expiry()) == lease ? 0 : lease;
+        }
+
         boolean mayHaveExpired() {
             return before != null && before.expiry() != null;
         }
@@ -37,7 +43,7 @@ interface Target {
 
     ImportScope scope();
 
-    /** Delivers every entry that belongs to no lease or session of another client. Returns the revision of the first read. */
+    /** Delivers every entry that belongs to no short lease or session of another client. Returns the revision of the first read. */
     long scan(Consumer<Entry> entries);
 
     /** Adds a change to a batch. */

@@ -2,11 +2,12 @@ package dev.store.cli.migration;
 
 import dev.store.api.text.TimeText;
 import dev.store.cli.command.Input;
+import dev.store.cli.print.Text;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,8 +15,12 @@ import java.util.stream.Stream;
 final class ZnodeTypes {
     private static final long MAX_TTL_MILLIS = (1L << 40) - 1;
 
+    /** ZooKeeper looks for expired znodes once a minute. The rest allows for different clocks. */
+    private static final long GRACE_MILLIS = 300_000;
+
     private final List<Rule> rules = new ArrayList<>();
-    private final Set<Rule> matched = new HashSet<>();
+    private final Map<Rule, Long> matched = new HashMap<>();
+    private final Map<Rule, Long> overdue = new HashMap<>();
 
     /** @param names the pattern of each name in a path */
     private record Rule(String text, List<String> names, Expiry expiry) {}
@@ -53,21 +58,43 @@ final class ZnodeTypes {
         for (Rule rule : rules) {
             if (rule.names.size() == names.length
                     && IntStream.range(0, names.length).allMatch(i -> matches(rule.names.get(i), names[i]))) {
-                matched.add(rule);
+                count(rule, entry);
                 return entry.with(rule.expiry);
             }
         }
         return entry;
     }
 
+    /** Fails if the source would have deleted a znode with this TTL long ago. One that had children may just have lost the last. */
+    private void count(Rule rule, Entry entry) {
+        matched.merge(rule, 1L, Long::sum);
+        EntryMetadata.Znode node = entry.metadata().znode();
+        long lateMillis = System.currentTimeMillis() - node.mtime() - rule.expiry.ttlMillis();
+        if (rule.expiry.ttlMillis() > 0 && lateMillis > 0) {
+            overdue.merge(rule, 1L, Long::sum);
+            if (lateMillis > GRACE_MILLIS && node.sequence() == 0) {
+                throw new IllegalArgumentException(
+                        rule.text + ": matches " + Report.printable(entry.key())
+                                + ", which has outlived that TTL in the source, and which Store would delete (expected: only znodes with this TTL)");
+            }
+        }
+    }
+
     private static boolean matches(String pattern, String name) {
         return pattern.endsWith("*") ? name.regionMatches(0, pattern, 0, pattern.length() - 1) : name.equals(pattern);
     }
 
-    /** A warning for each rule that has matched nothing. */
-    Stream<String> warnings() {
-        return rules.stream()
-                .filter(rule -> !matched.contains(rule))
-                .map(rule -> "Warning: " + rule.text + " matches no znode.");
+    /** A sentence for each rule about its matches in the first scan. */
+    Stream<String> notes() {
+        return rules.stream().map(this::note);
+    }
+
+    private String note(Rule rule) {
+        long count = matched.getOrDefault(rule, 0L);
+        String text = rule.text + " matches " + (count == 0 ? "no znode" : Text.count(count, "znode", "znodes"));
+        return overdue.containsKey(rule)
+                ? "Warning: " + text + ", " + overdue.get(rule)
+                        + " of them past the TTL. Store deletes those unless they have children."
+                : (count == 0 ? "Warning: " : "") + text + ".";
     }
 }

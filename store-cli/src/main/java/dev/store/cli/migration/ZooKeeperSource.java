@@ -33,7 +33,7 @@ final class ZooKeeperSource implements Source {
                         Stream.of(
                                 "Not copied: sessions and their znodes, watches, and /zookeeper with its quotas.",
                                 "ZooKeeper hides which znodes are containers or have a TTL. They never expire unless --container or --ttl names them."),
-                        types.warnings())
+                        types.notes())
                 .toList();
     }
 

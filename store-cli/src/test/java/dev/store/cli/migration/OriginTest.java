@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 class OriginTest {
     @Test
     void bothFormatsAreRead() throws IOException {
-        assertThat(read("000000010003613a31")).isEqualTo(new Origin("a:1", "", 0, 0, false));
-        assertThat(read("000000020003613a310001660000000100000002000000000000003001"))
-                .isEqualTo(new Origin("a:1", "f", (1L << 32) + 2, 48, true));
+        assertThat(read("000000010003613a31")).isEqualTo(new Origin("a:1", "", 0, 0, false, 0, false));
+        assertThat(read("000000020003613a310001660000000100000002000000000000003001000000000000000701"))
+                .isEqualTo(new Origin("a:1", "f", (1L << 32) + 2, 48, true, 7, true));
     }
 
     private static Origin read(String hex) throws IOException {

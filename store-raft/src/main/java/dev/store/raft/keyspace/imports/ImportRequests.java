@@ -138,11 +138,14 @@ public final class ImportRequests {
     /** Fails unless an existing lease can be an earlier copy of an imported one. */
     public static void requireSameLease(ImportedLease lease, String namespace, LeaseState present) {
         if (!present.namespace().equals(namespace) || present.owner() != null || present.ttlMs() != lease.getTtlMs()) {
-            throw new StoreException(
-                    ErrorCode.LEASE_EXISTS,
-                    "lease_id: " + lease.getLeaseId()
-                            + " is the id of another lease (expected: an unused one; revoke one of the two)");
+            throw leaseExists(lease.getLeaseId());
         }
+    }
+
+    public static StoreException leaseExists(long id) {
+        return new StoreException(
+                ErrorCode.LEASE_EXISTS,
+                "lease_id: " + id + " is the id of another lease (expected: an unused one; revoke one of the two)");
     }
 
     private static void require(boolean condition, String message) {

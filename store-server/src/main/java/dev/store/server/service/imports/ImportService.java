@@ -47,7 +47,11 @@ import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.ZnodeImports;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -176,20 +180,24 @@ final class ImportService implements BindableService {
             context.replica()
                     .lease(lease.getLeaseId())
                     .ifPresent(present -> ImportRequests.requireSameLease(lease, namespace, present));
+            requireNotInUse(lease.getLeaseId(), view);
         }
         Scope scope = Scope.user(namespace);
         long keys = 0;
         long bytes = 0;
+        Map<Long, Integer> attached = new TreeMap<>();
         for (ImportedKey key : command.getBatch().getKeysList()) {
             boolean isNew = key.hasIfModRevision() && key.getIfModRevision() == 0;
             KeyRecord present =
                     isNew ? null : view.get(scope.key(key.getKey()), 0).orElse(null);
             if (present != null) {
                 keys--;
+                attached.merge(present.leaseId(), -1, Integer::sum);
                 bytes -= key.getKey().size() + present.value().size();
             }
             if (!key.getDelete()) {
                 keys++;
+                attached.merge(key.getLeaseId(), 1, Integer::sum);
                 bytes += key.getKey().size() + key.getValue().size();
             }
         }
@@ -201,7 +209,32 @@ final class ImportService implements BindableService {
                 .addLimits(ImportLimit.newBuilder()
                         .setName("leases of the cluster")
                         .setNeeded(command.getNewLeases())
-                        .setFree(HeapScale.of(Limits.LEASES) - leases));
+                        .setFree(HeapScale.of(Limits.LEASES) - leases))
+                .addAllLimits(roomOnLeases(attached));
+    }
+
+    /** Clients can choose the ids of leases. A lease with keys, none of which was imported, is therefore another client's. */
+    private void requireNotInUse(long leaseId, KeyspaceView view) {
+        List<ByteString> keys = context.replica().leaseKeys(leaseId);
+        if (!keys.isEmpty()
+                && keys.stream().allMatch(key -> view.get(key, 0)
+                        .filter(found -> found.importRevision() == 0)
+                        .isPresent())) {
+            throw ImportRequests.leaseExists(leaseId);
+        }
+    }
+
+    /** A lease that an earlier import has created may have keys under another prefix. */
+    private List<ImportLimit> roomOnLeases(Map<Long, Integer> added) {
+        List<ImportLimit> limits = new ArrayList<>();
+        added.forEach((id, count) -> context.replica()
+                .lease(id)
+                .ifPresent(lease -> limits.add(ImportLimit.newBuilder()
+                        .setName("keys on lease " + id)
+                        .setNeeded(count)
+                        .setFree((long) Limits.LEASE_KEYS - lease.attachedKeys())
+                        .build())));
+        return limits;
     }
 
     private CompletableFuture<ListWritesResponse> listWrites(Caller caller, ListWritesRequest request) {

@@ -12,12 +12,15 @@ import dev.store.api.v1.ImportScope;
 import dev.store.api.v1.ImportedLease;
 import dev.store.api.v1.ImportedZnode;
 import dev.store.api.v1.ImportsGrpc;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.ListWritesRequest;
 import dev.store.api.v1.ListZnodesRequest;
 import dev.store.api.v1.ListZnodesResponse;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.WatchRequest;
@@ -144,6 +147,40 @@ class ImportServiceTest {
         assertThat(memory.getNeeded()).isBetween(100_400L, 101_000L);
         assertThat(memory.getFree()).isBetween(1L, Runtime.getRuntime().maxMemory() / 4);
         assertThat(client.exists("/big", false)).isNull();
+    }
+
+    @Test
+    void aCheckCountsTheKeysOfALeaseAndRefusesAnotherClientsLease() {
+        ByteString key = ByteString.copyFromUtf8("shared");
+        ImportBatch.Builder batch = ImportBatch.newBuilder()
+                .setScope(ImportScope.newBuilder().setPrefix(key))
+                .setSourceRevision(1)
+                .addLeases(ImportedLease.newBuilder()
+                        .setLeaseId(77)
+                        .setTtlMs(900_000)
+                        .setRemainingMs(900_000));
+        batch.addKeysBuilder()
+                .setKey(key)
+                .setCreateRevision(1)
+                .setModRevision(1)
+                .setVersion(1)
+                .setLeaseId(77);
+        write(batch);
+        batch.getKeysBuilder(0).setKey(key.concat(key));
+        CheckImportRequest second =
+                CheckImportRequest.newBuilder().setBatch(batch).build();
+
+        assertThat(imports.check(second).getLimitsList())
+                .contains(ImportLimit.newBuilder()
+                        .setName("keys on lease 77")
+                        .setNeeded(1)
+                        .setFree(9_999)
+                        .build());
+        KVGrpc.newBlockingStub(cluster.node(0).channel())
+                .put(PutRequest.newBuilder()
+                        .setPut(Put.newBuilder().setKey(key).setLeaseId(77))
+                        .build());
+        assertThatThrownBy(() -> imports.check(second)).hasMessageContaining("another lease");
     }
 
     @Test

@@ -7,6 +7,10 @@ import dev.store.harness.Await;
 import dev.store.harness.ChildProcesses;
 import dev.store.harness.ExternalCommand.Running;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -290,7 +294,9 @@ class MigrationIT extends MigrationFixture {
             assertThat(run(5, command)).contains("shrunk from 10 to 4");
 
             target.put(prefix + 9, "value");
-            assertThat(run(5, command + " --allow-deletions")).contains("another client");
+            assertThat(run(5, command + " --allow-deletions"))
+                    .contains("another client")
+                    .doesNotContain("--allow-other-source");
             run(8, migrate("etcd", prefix + 9) + " --dry-run");
             run(0, migrate("etcd", prefix + 9) + " --dry-run --content-only");
         }
@@ -342,6 +348,68 @@ class MigrationIT extends MigrationFixture {
             assertThat(target.countAt("etcd/past/0", start)).isOne();
             assertThat(target.countAt("neighbour", own)).isOne();
             assertThat(target.watchFrom("neighbour", own).getEventsCount()).isOne();
+        }
+    }
+
+    @Test
+    void keysOnLongLeasesAreGuardedLikeOtherData() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            String prefix = fill("etcd", source, "tokens", 2);
+            String command = migrate("etcd", prefix);
+            long evicted = source.putWithLease(prefix + "evicted", 86_400);
+            long revoked = source.putWithLease(prefix + "revoked", 86_400);
+            target.putWithLease(prefix + 0, 500);
+            assertThat(run(5, command)).contains("Store would refuse", "on a lease");
+            target.delete(prefix + 0);
+            run(0, command);
+            source.delete(prefix + "evicted");
+            run(0, command);
+            assertThat(target.timeToLive(evicted).getTTL()).isNegative();
+
+            target.putWithLease(prefix + "new", 86_400);
+            assertThat(run(8, command + " --dry-run")).contains("1 only in Store");
+            target.delete(prefix + "new");
+            run(0, "lease revoke " + revoked + " --token @administrator");
+            assertThat(run(5, command)).contains("it has deleted etcd/tokens/revoked");
+        }
+    }
+
+    @Test
+    void neitherDefaultsNorHeartbeatsHideAClearing() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                Client target = target("etcd")) {
+            String prefix = fill("etcd", source, "seeded", 1);
+            IntStream.range(1, 4).forEach(i -> source.putWithLease(prefix + i, 59));
+            Running migration = follow(migrate("etcd", prefix));
+            source.delete(prefix + 0);
+            source.put(prefix + 0, "default");
+
+            assertThat(migration.end().exitCode()).as(migration.printed()).isEqualTo(5);
+            assertThat(target.read(prefix).get(prefix + 0)).startsWith("value");
+        }
+    }
+
+    @Test
+    void aRestoredConsulDeletesNothingAfterItsIndexHasRisenAgain() throws Exception {
+        try (Client source = source("consul")) {
+            String prefix = fill("consul", source, "restored", 4);
+            String command = migrate("consul", prefix);
+            HttpClient http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                    URI.create("http://127.0.0.1:" + servers.consul + "/v1/snapshot?token=root"));
+            byte[] snapshot = http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                    .body();
+            request.PUT(HttpRequest.BodyPublishers.ofByteArray(snapshot));
+            source.put(prefix + "newer", "value");
+            run(0, command);
+
+            http.send(request.build(), HttpResponse.BodyHandlers.discarding());
+            source.put("elsewhere", "value");
+            assertThat(run(5, command)).contains("shows no deletion");
+            source.put(prefix + 0, "later");
+            assertThat(run(5, command)).contains("an earlier run");
         }
     }
 
