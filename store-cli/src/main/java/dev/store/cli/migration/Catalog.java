@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.net.HttpURLConnection;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
 /** The catalog of a Consul, or of one namespace of Store, through Consul's HTTP API. */
@@ -63,8 +64,10 @@ final class Catalog {
     CatalogNode read(String name) {
         String path = "/node/" + ConsulApi.encode(name) + "?consistent";
         CatalogNode node = api.json("catalog" + path, json -> parse(name, json));
+        LongAccumulator modified = new LongAccumulator(Math::max, node.modifyIndex());
         if (node.exists()) {
             api.forEach("health" + path, check -> {
+                modified.accumulate(modifyIndex(check));
                 check.remove("Node");
                 // A check can name its service in another letter case.
                 JsonObject service = node.services().get(CatalogEntries.text(check, "ServiceID"));
@@ -74,7 +77,12 @@ final class Catalog {
                 node.checks().put(CatalogEntries.text(check, "CheckID"), CatalogEntries.normalize(check));
             });
         }
-        return node;
+        return new CatalogNode(
+                name, node.createIndex(), modified.get(), node.details(), node.services(), node.checks());
+    }
+
+    private static long modifyIndex(JsonElement entry) {
+        return Long.parseLong(CatalogEntries.text(entry.getAsJsonObject(), "ModifyIndex"));
     }
 
     private static CatalogNode parse(String name, JsonElement json) {
@@ -91,6 +99,9 @@ final class Catalog {
         return new CatalogNode(
                 name,
                 Long.parseLong(CatalogEntries.text(details, "CreateIndex")),
+                CatalogEntries.object(shown, "Services").asMap().values().stream()
+                        .mapToLong(Catalog::modifyIndex)
+                        .reduce(modifyIndex(details), Math::max),
                 CatalogEntries.normalize(details),
                 services,
                 CatalogNode.newMap());

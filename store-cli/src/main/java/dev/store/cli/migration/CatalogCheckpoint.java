@@ -24,6 +24,9 @@ import java.util.TreeSet;
 record CatalogCheckpoint(String address, long index, int peak, SortedMap<String, Copy> nodes) {
     static final CatalogCheckpoint NONE = new CatalogCheckpoint("", 0, 0, Collections.emptySortedMap());
 
+    /** The index after a run has seen the source go back. No later write of the source reaches it. */
+    static final long ROLLED_BACK = Long.MAX_VALUE;
+
     private static final int FORMAT = 1;
 
     /**

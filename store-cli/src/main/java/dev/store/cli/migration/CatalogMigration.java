@@ -80,6 +80,10 @@ final class CatalogMigration {
     /** Fails unless the operator has accepted the losses of a plan. */
     void approve(CatalogPlan plan) {
         if (!consents.otherSource || copied) {
+            CatalogCheckpoint last = checkpoint();
+            if (plan.index < last.index() && last.address().equals(source.address())) {
+                save(new CatalogCheckpoint(last.address(), CatalogCheckpoint.ROLLED_BACK, last.peak(), last.nodes()));
+            }
             plan.requireSameHistory();
         }
         consents.require(plan.tally);

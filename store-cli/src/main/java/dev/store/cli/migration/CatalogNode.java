@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 /**
  * A node of Consul's catalog with all that is registered on it, in the form of {@link CatalogEntries}.
  *
+ * @param modifyIndex the highest one of the node, its services and its checks
  * @param details empty if the node does not exist
  * @param services by id
  * @param checks by id
@@ -24,11 +25,12 @@ import java.util.stream.Collectors;
 record CatalogNode(
         String name,
         long createIndex,
+        long modifyIndex,
         JsonObject details,
         SortedMap<String, JsonObject> services,
         SortedMap<String, JsonObject> checks) {
     static CatalogNode absent(String name) {
-        return new CatalogNode(name, 0, new JsonObject(), new TreeMap<>(), new TreeMap<>());
+        return new CatalogNode(name, 0, 0, new JsonObject(), new TreeMap<>(), new TreeMap<>());
     }
 
     /** Consul ignores the letter case of names and ids. */
@@ -74,7 +76,8 @@ record CatalogNode(
             omitted.accept("node " + name + " with its services", problem.get());
             return absent(name);
         }
-        CatalogNode kept = new CatalogNode(name, createIndex, details, new TreeMap<>(services), new TreeMap<>(checks));
+        CatalogNode kept = new CatalogNode(
+                name, createIndex, modifyIndex, details, new TreeMap<>(services), new TreeMap<>(checks));
         services.forEach((id, service) -> CatalogEntries.serviceProblem(service, checksOf(id))
                 .ifPresent(reason -> {
                     omitted.accept("service " + id + " on " + name, reason);

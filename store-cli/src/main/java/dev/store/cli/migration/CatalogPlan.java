@@ -128,9 +128,21 @@ final class CatalogPlan {
 
     /** Fails unless the source continues the history that was copied. */
     void requireSameHistory() {
+        if (checkpoint.index() == CatalogCheckpoint.ROLLED_BACK) {
+            throw SourceGuard.otherSource("an earlier run saw the index of its catalog go back");
+        }
         if (index < checkpoint.index()) {
             throw SourceGuard.otherSource(
                     "the index of its catalog has gone back from " + checkpoint.index() + " to " + index);
+        }
+        for (Pair node : changes) {
+            CatalogCheckpoint.Copy copy = checkpoint.nodes().get(node.name());
+            if (copy != null
+                    && node.source.modifyIndex() <= checkpoint.index()
+                    && !Sets.union(copy.certain(), copy.inDoubt()).containsAll(node.source.hashes())) {
+                throw SourceGuard.otherSource(
+                        "its node " + Report.printable(Input.bytes(node.name())) + " is older than the copy");
+            }
         }
         int recreated = 0;
         for (Pair node : nodes) {

@@ -115,7 +115,7 @@ final class ConsulApi {
         list.endArray();
     }
 
-    private JsonReader body(HttpURLConnection response) throws IOException {
+    JsonReader body(HttpURLConnection response) throws IOException {
         requireOk(response);
         return new JsonReader(new InputStreamReader(response.getInputStream(), StandardCharsets.UTF_8));
     }

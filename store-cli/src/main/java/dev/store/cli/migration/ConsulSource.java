@@ -83,7 +83,7 @@ final class ConsulSource implements Source {
                 catalogNote));
         if (mayHideKeys()) {
             notes.add(
-                    "Warning: without a management token, Consul may hide keys and not say so. Check the number of keys.");
+                    "Warning: without a management token, Consul may hide keys or services and not say so. Check their number.");
         }
         return notes;
     }
@@ -97,7 +97,7 @@ final class ConsulSource implements Source {
     public List<String> unchecked() {
         List<String> unchecked = new ArrayList<>(catalog == null ? List.of("the catalog") : List.of());
         if (mayHideKeys()) {
-            unchecked.add("keys that Consul may hide from this token");
+            unchecked.add((catalog == null ? "keys" : "keys and services") + " that Consul may hide from this token");
         }
         return unchecked;
     }
@@ -129,7 +129,7 @@ final class ConsulSource implements Source {
         String session = field(entry, "Session");
         ByteString key = Input.bytes(name);
         ByteString value = ByteString.copyFrom(Base64.getDecoder().decode(field(entry, "Value")));
-        if (!session.isEmpty() && deletingSessions.computeIfAbsent(session, this::deletesItsKeys)) {
+        if (!session.isEmpty() && deletingSessions.computeIfAbsent(session, id -> deletesItsKeys(id, name))) {
             sink.ephemeral(key);
         } else if (key.size() > KEY_BYTES) {
             sink.omit(key, "the key is longer than " + KEY_BYTES + " bytes");
@@ -163,13 +163,25 @@ final class ConsulSource implements Source {
     }
 
     /** The keys of other sessions outlive them, and so are persistent data. */
-    private boolean deletesItsKeys(String session) {
-        return api.get("session/info/" + ConsulApi.encode(session), response -> {
-            api.requireOk(response);
-            return JsonParser.parseString(ConsulApi.text(response)) instanceof JsonArray found
-                    && !found.isEmpty()
-                    && field(found.get(0).getAsJsonObject(), "Behavior").equals("delete");
-        });
+    private boolean deletesItsKeys(String session, String key) {
+        String behavior = firstField("session/info/" + ConsulApi.encode(session), "Behavior");
+        // A hidden session looks like one that has just ended, but still holds its key.
+        if (behavior.isEmpty()
+                && firstField("kv/" + ConsulApi.encode(key), "Session").equals(session)) {
+            throw server.denied("its ACLs hide the session that holds " + key + "; the token needs read on sessions");
+        }
+        return behavior.equals("delete");
+    }
+
+    /** A field of the first object in a list; empty if there is none. */
+    private String firstField(String path, String name) {
+        return api.get(
+                path + "?consistent",
+                response -> response.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND
+                                && JsonParser.parseReader(api.body(response)) instanceof JsonArray found
+                                && !found.isEmpty()
+                        ? field(found.get(0).getAsJsonObject(), name)
+                        : "");
     }
 
     /** A deletion raises the index of its prefix, until Consul drops the tombstone. */

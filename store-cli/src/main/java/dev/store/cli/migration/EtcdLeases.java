@@ -19,6 +19,9 @@ final class EtcdLeases {
     private final Map<Long, Known> known = new HashMap<>();
     private long polledNanos = System.nanoTime();
 
+    /** The latest deadline that passed before its renewal was read. */
+    private long missedNanos = polledNanos;
+
     /**
      * @param staleNanos when the lease must be read again
      */
@@ -49,6 +52,10 @@ final class EtcdLeases {
             return null;
         }
         long now = System.nanoTime();
+        long deadlineNanos = cached == null ? now : cached.expiry.deadlineNanos();
+        if (now - deadlineNanos > 0 && deadlineNanos - missedNanos > 0) {
+            missedNanos = deadlineNanos;
+        }
         // etcd rounds down to seconds, and a lease must not expire early.
         long remainingNanos = TimeUnit.SECONDS.toNanos(Math.min(lease.getTTL() + 1, lease.getGrantedTTL()));
         Expiry expiry = new Expiry(id, TimeUnit.SECONDS.toMillis(lease.getGrantedTTL()), now + remainingNanos);
@@ -68,6 +75,11 @@ final class EtcdLeases {
             polledNanos = System.nanoTime();
         }
         return alive;
+    }
+
+    /** Whether a lease that lives on in etcd may have expired in Store since a moment. */
+    boolean missedRenewalSince(long nanos) {
+        return missedNanos - nanos > 0;
     }
 
     static boolean fits(Expiry lease) {

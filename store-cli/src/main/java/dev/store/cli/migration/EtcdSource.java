@@ -265,7 +265,8 @@ final class EtcdSource implements Source {
                 ClientCalls.blockingBidiStreamingCall(authenticated(), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         try {
             boolean open = watch.write(request.build());
-            while (open) {
+            long startNanos = System.nanoTime();
+            while (open && !leases.missedRenewalSince(startNanos)) {
                 open = collect(watch, sink);
                 sink.flush();
                 sink.renewed(leases.renewed());

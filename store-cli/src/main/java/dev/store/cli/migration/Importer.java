@@ -132,6 +132,9 @@ final class Importer {
         try {
             ImportResponse response = explained(() -> client.unary(Methods.importWrite(), request));
             storeRevision = response.getHeader().getRevision();
+            if (follows) {
+                leases.imported(request.getBatch().getLeasesList(), response.getHeader());
+            }
             if (follows && response.getChanged()) {
                 ownWrites.add(storeRevision);
             }

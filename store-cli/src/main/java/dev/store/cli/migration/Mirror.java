@@ -164,6 +164,12 @@ final class Mirror {
             return;
         }
         importer.requireOnlyWriter();
+        List<Long> leftLeases = pending.values().stream()
+                .map(Target.Change::leftLease)
+                .filter(lease -> lease != 0)
+                .distinct()
+                .toList();
+        leftLeases.forEach(importer.leases::requireNotRenewed);
         List<Fingerprint> inDoubt = new ArrayList<>();
         Map<ByteString, Fingerprint> added = new HashMap<>();
         for (Target.Change change : pending.values()) {
@@ -184,11 +190,7 @@ final class Mirror {
 
         sum += checkpoint.sum(added.values());
         checkpoint.save(origin, sum, List.of());
-        pending.values().stream()
-                .mapToLong(Target.Change::leftLease)
-                .filter(lease -> lease != 0)
-                .distinct()
-                .forEach(importer.leases::revokeIfUnused);
+        leftLeases.forEach(importer.leases::revokeIfUnused);
         pending.clear();
         pendingBytes = 0;
     }

@@ -140,7 +140,7 @@ final class Pass implements Source.Sink {
     }
 
     /** A container without its ephemeral children expires only in Store, which also raises the pzxid of its parent. */
-    private static boolean isDueToExpiry(@Nullable Fingerprint stored, Fingerprint wanted) {
+    static boolean isDueToExpiry(@Nullable Fingerprint stored, Fingerprint wanted) {
         if (stored == null) {
             return wanted.expiry() != null;
         }

@@ -52,6 +52,7 @@ class CatalogCheckpointTest {
         return new CatalogNode(
                 "a",
                 7,
+                0,
                 entry("{Node: a, Address: host, Meta: {k: ''}}"),
                 new TreeMap<>(Map.of("web", service)),
                 new TreeMap<>());

@@ -146,6 +146,37 @@ class CatalogMigrationIT {
         assertRefused("", "--allow-other-source");
     }
 
+    @Test
+    void aRestoredSourceStopsTheRunAfterItsIndexHasRisenAgain() {
+        inSource("catalog/register", web("a", 80));
+        Runnable restore = ConsulClient.snapshot(consul.http().address());
+        inSource("catalog/register", web("a", 81));
+        migrate.verified(options);
+
+        restore.run();
+        inSource("catalog/register", web("b", 80));
+        assertRefused("", "is older than the copy");
+    }
+
+    @Test
+    void followLeavesAShrinkingCatalogToTheFinalRun() {
+        List.of("a", "b", "c", "d").forEach(node -> inSource("catalog/register", web(node, 80)));
+        StoreCommand command = cluster.command(cluster.directory());
+        File output = command.newOutput();
+        Process following = command.start(output, migrate.arguments(options + " --follow"));
+        try {
+            awaitCopy(following, output);
+            inSource("catalog/deregister", "{'Node': 'a'}");
+            awaitCopy(following, output);
+            String kept = shown(store);
+            inSource("catalog/deregister", "{'Node': 'b'}");
+            Await.until(Await.TIMEOUT, "a warning", () -> contentOf(output).contains("wait for the final run"));
+            assertThat(shown(store)).isEqualTo(kept);
+        } finally {
+            following.destroyForcibly().onExit().join();
+        }
+    }
+
     private void assertRefused(String flags, String message) {
         String before = shown(store);
         assertThat(migrate.run(5, options + flags)).contains(message);

@@ -8,6 +8,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.store.compat.differential.consul.ConsulHttp;
 import dev.store.compat.differential.consul.ConsulResponse;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -20,6 +24,22 @@ record ConsulClient(ConsulHttp http, String token) implements Client {
 
     ConsulResponse send(String method, String path, String body) {
         return http.send(method, path + (path.contains("?") ? "&" : "?") + "token=" + token, body);
+    }
+
+    /** Takes a snapshot of a Consul, and returns the action that restores it. */
+    static Runnable snapshot(String address) {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create("http://" + address + "/v1/snapshot?token=root"));
+        request.PUT(HttpRequest.BodyPublishers.ofByteArray(
+                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                        .join()
+                        .body()));
+        return () -> assertThat(client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
+                        .join()
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     /** Creates an object, and returns one of its fields. */

@@ -9,6 +9,7 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.PutRequest;
@@ -90,6 +91,18 @@ final class EtcdClient implements Client {
     @Override
     public void delete(String key) {
         keys().deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)).build());
+    }
+
+    void keepAlive(long lease) {
+        var call = ClientCalls.blockingBidiStreamingCall(
+                channel, LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT.withDeadlineAfter(Await.TIMEOUT));
+        try {
+            call.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+            call.read();
+            call.halfClose();
+        } catch (InterruptedException | StatusException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     void compact() {

@@ -53,12 +53,17 @@ abstract class MigrationFixture {
     }
 
     static void createConsulUser() throws IOException {
+        createConsulToken("consul-user", "session_prefix \\\"\\\" {policy = \\\"read\\\"}");
+    }
+
+    /** Saves a token that may read the keys in a file of this name. */
+    static void createConsulToken(String name, String moreRules) throws IOException {
         ConsulClient consul = new ConsulClient(servers.consul, "root");
         String policy = consul.create("acl/policy", """
-                {"Name": "reader", "Rules": "key_prefix \\"consul/\\" {policy = \\"read\\"} session_prefix \\"\\" {policy = \\"read\\"}"}
-                """, "ID");
+                {"Name": "%s", "Rules": "key_prefix \\"consul/\\" {policy = \\"read\\"} %s"}
+                """.formatted(name, moreRules), "ID");
         Files.writeString(
-                directory.resolve("consul-user"),
+                directory.resolve(name),
                 consul.create("acl/token", "{\"Policies\": [{\"ID\": \"" + policy + "\"}]}", "SecretID"));
     }
 

@@ -7,10 +7,6 @@ import dev.store.harness.Await;
 import dev.store.harness.ChildProcesses;
 import dev.store.harness.ExternalCommand.Running;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +178,7 @@ class MigrationIT extends MigrationFixture {
     }
 
     @Test
-    void aTargetWithOtherDataIsRefusedAndAnEmptiedSourceDeletesNothing() {
+    void aTargetWithOtherDataIsRefusedAndAnEmptiedSourceDeletesNothing() throws IOException {
         ConsulClient source = new ConsulClient(servers.consul, "root");
         ConsulClient target = new ConsulClient(servers.store, administrator);
         for (String behavior : List.of("release", "delete")) {
@@ -190,6 +186,8 @@ class MigrationIT extends MigrationFixture {
             source.send("PUT", "kv/consul/used/" + behavior + "?acquire=" + session, "held");
         }
         String command = migrate("consul", servers.consul, "consul/used/");
+        createConsulToken("sessionless", "");
+        assertThat(run(7, command.replace("consul-user", "sessionless"))).contains("needs read on sessions");
         target.put("consul/used/own", "value");
         assertThat(run(5, command)).contains("the target is not empty");
         assertThat(run(8, command + " --dry-run -o json"))
@@ -391,25 +389,43 @@ class MigrationIT extends MigrationFixture {
     }
 
     @Test
-    void aRestoredConsulDeletesNothingAfterItsIndexHasRisenAgain() throws Exception {
+    void aRestoredConsulDeletesNothingAfterItsIndexHasRisenAgain() {
         try (Client source = source("consul")) {
             String prefix = fill("consul", source, "restored", 4);
             String command = migrate("consul", prefix);
-            HttpClient http =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-            HttpRequest.Builder request = HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:" + servers.consul + "/v1/snapshot?token=root"));
-            byte[] snapshot = http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                    .body();
-            request.PUT(HttpRequest.BodyPublishers.ofByteArray(snapshot));
+            Runnable restore = ConsulClient.snapshot("127.0.0.1:" + servers.consul);
             source.put(prefix + "newer", "value");
             run(0, command);
 
-            http.send(request.build(), HttpResponse.BodyHandlers.discarding());
+            restore.run();
             source.put("elsewhere", "value");
             assertThat(run(5, command)).contains("shows no deletion");
             source.put(prefix + 0, "later");
             assertThat(run(5, command)).contains("an earlier run");
+        }
+    }
+
+    @Test
+    void followRepairsALapsedLeaseAndStopsWhenItsHolderHasMoved() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                EtcdClient target = new EtcdClient(servers.store).withToken(administrator)) {
+            String key = "etcd/moved/leader";
+            Running migration = follow(migrate("etcd", fill("etcd", source, "moved", 1)));
+            long lease = source.putWithLease(key, 8);
+            for (String signal : List.of("CONT", "STOP", "CONT")) {
+                ChildProcesses.signal(migration.process().pid(), signal);
+                await(migration, () -> {
+                    source.keepAlive(lease);
+                    return target.read(key).isEmpty() == signal.equals("STOP");
+                });
+            }
+            Await.until(Await.TIMEOUT, "the stop", () -> {
+                target.keepAlive(lease);
+                return !migration.process().isAlive();
+            });
+
+            assertThat(migration.printed()).contains("it has renewed the lease");
+            assertThat(target.read(key)).hasSize(1);
         }
     }
 
