@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A backward-compatibility fixture with the checkpoints of two migrations that a quota has interrupted. Each checkpoint has a sum and
- * hashes in doubt. A second cluster of Store acts as the etcd and the Consul to copy from.
+ * A backward-compatibility fixture with the checkpoints of two migrations that a quota has interrupted. Each checkpoint has a sum, and
+ * in the first format also hashes in doubt. A second cluster of Store acts as the etcd and the Consul to copy from.
  */
 final class InterruptedMigrations implements AutoCloseable {
     private static final List<String> SYSTEMS = List.of("etcd", "consul");

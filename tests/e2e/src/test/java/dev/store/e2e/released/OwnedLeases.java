@@ -77,7 +77,7 @@ final class OwnedLeases {
         }
     }
 
-    private static String createToken(InProcessCommand store, String name, String role) {
+    static String createToken(InProcessCommand store, String name, String role) {
         return store.succeed("token create " + name + " --role " + role).strip();
     }
 

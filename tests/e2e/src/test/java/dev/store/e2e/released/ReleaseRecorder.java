@@ -49,6 +49,9 @@ class ReleaseRecorder {
             ProductionRecords.record(release, Release.inProcess(directory, node));
             CleanupRecords.record(release, Release.inProcess(directory, node));
             new ZooKeeperRecords(release, node).record();
+            try (ImportRecords imports = new ImportRecords(release, node)) {
+                imports.record(Release.inProcess(directory, node));
+            }
             try (InterruptedMigrations migrations = new InterruptedMigrations(release, directory, node)) {
                 migrations.record();
             }
@@ -110,9 +113,10 @@ class ReleaseRecorder {
     private static void zip(Path source, Path target) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(target));
                 Stream<Path> files = Files.walk(source)) {
-            // The native library of RocksDB is unpacked again at each start, and its text log names local paths.
+            // The native library of RocksDB is unpacked again at each start.
+            // Its text log and the backup's position name local paths.
             List<Path> kept = files.filter(file -> !file.startsWith(source.resolve("native")) && !file.equals(source))
-                    .filter(file -> !file.endsWith("LOG"))
+                    .filter(file -> !file.endsWith("LOG") && !file.endsWith("BACKUP"))
                     .sorted()
                     .toList();
             for (Path file : kept) {

@@ -59,6 +59,7 @@ class ReleasedIT {
             requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
             new ZooKeeperRecords(release, node).check(false);
+            ImportRecords.check(release, node);
             store.succeed("config import '" + release.export().toAbsolutePath() + "' -n imported");
             assertThat(store.succeed("config get pay/limits.yaml -n imported")).contains("max: 1");
             if (Files.exists(release.contexts())) {
@@ -115,6 +116,7 @@ class ReleasedIT {
                 }
             }
             new ZooKeeperRecords(release, node).check(true);
+            ImportRecords.check(release, node);
             if (Files.exists(release.contexts())) {
                 requireCredentials(release, store);
             }
@@ -155,6 +157,7 @@ class ReleasedIT {
                 }
             }
             new ZooKeeperRecords(release, node).check(true);
+            ImportRecords.check(release, node);
             requireCredentials(release, store);
         }
     }
