@@ -260,6 +260,7 @@ class BackupReport(google.protobuf.message.Message):
     CHECKED_BYTES_FIELD_NUMBER: builtins.int
     GAPS_FIELD_NUMBER: builtins.int
     LAST_DAMAGE_FIELD_NUMBER: builtins.int
+    RUNNING_HISTORIES_FIELD_NUMBER: builtins.int
     target_checked_ms: builtins.int
     """When this follower last read the leader's newest object with the same keys, and could write beside it."""
     restorable_ms: builtins.int
@@ -276,6 +277,9 @@ class BackupReport(google.protobuf.message.Message):
         """The revisions within the retention that cannot be restored, as text."""
     last_damage: builtins.str
     """The last damaged or missing object that the leader knows of."""
+    @property
+    def running_histories(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The other histories of this cluster name that also save changes to the target."""
     def __init__(
         self,
         *,
@@ -288,8 +292,9 @@ class BackupReport(google.protobuf.message.Message):
         checked_bytes: builtins.int = ...,
         gaps: collections.abc.Iterable[builtins.str] | None = ...,
         last_damage: builtins.str = ...,
+        running_histories: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all_checked_ms", b"all_checked_ms", "checked_bytes", b"checked_bytes", "checked_objects", b"checked_objects", "gaps", b"gaps", "last_damage", b"last_damage", "latest_checked_ms", b"latest_checked_ms", "restorable_ms", b"restorable_ms", "restorable_revision", b"restorable_revision", "target_checked_ms", b"target_checked_ms"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["all_checked_ms", b"all_checked_ms", "checked_bytes", b"checked_bytes", "checked_objects", b"checked_objects", "gaps", b"gaps", "last_damage", b"last_damage", "latest_checked_ms", b"latest_checked_ms", "restorable_ms", b"restorable_ms", "restorable_revision", b"restorable_revision", "running_histories", b"running_histories", "target_checked_ms", b"target_checked_ms"]) -> None: ...
 
 global___BackupReport = BackupReport
 

@@ -153,6 +153,11 @@ public final class ConfigRestore implements RestorePlan {
                                         + " is newer than the backup, and applies to the restored entries unless you delete it or pass --prune")
                         .toList());
         this.requests = new PlanRequests(command.context, target, options.review);
+        long requested = requests.count(plan);
+        if (requested > 0 && !options.isRequest()) {
+            leftOut.add(requested
+                    + " of the configuration's changes: they take effect only when their request is approved");
+        }
         this.writes = new PlanWrites(
                 plan,
                 PlanCommand.validate(command.context, target, plan, dryRun),

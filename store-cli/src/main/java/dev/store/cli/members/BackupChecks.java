@@ -78,6 +78,12 @@ record BackupChecks(ClusterProbe cluster, DoctorReport report) {
                         gap,
                         "Find the cause in the leader's log, and then run `store backup now --accept-gaps`.",
                         probe.name()));
+        backup.getRunningHistoriesList()
+                .forEach(other -> report.warn(
+                        BACKUPS,
+                        other + " also saves to this target, so a restore needs --from",
+                        "Stop that cluster, or give it another backup.target. Restore copies with --drill.",
+                        probe.name()));
         if (!backup.getLastDamage().isEmpty()) {
             report.checked(BACKUPS, probe.name() + ": found damage: " + backup.getLastDamage());
         }

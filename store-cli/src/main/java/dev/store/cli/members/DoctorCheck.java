@@ -18,7 +18,7 @@ enum DoctorCheck {
     ACCESS(
             "^(OPEN:|the keys of identity provider)",
             "Correct the access configuration as in docs/operations/security.md."),
-    BACKUPS("^backup:", "Give all voters the same backup.target and keys, and then run `store backup verify`."),
+    BACKUPS("^backup:", "Correct the cause, and then run `store backup verify`."),
     MEMORY("^memory for", "Raise the heap on all members, or delete data that is no longer needed."),
     SETTINGS("^this member cannot serve secret", "Give all members the same secrets.key-file."),
     UPGRADE(

@@ -1,6 +1,8 @@
 package dev.store.cli.snapshots;
 
 import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ListServicesRequest;
@@ -117,7 +119,16 @@ final class ServiceRestore implements RestorePlan {
             presentNames().forEach(name -> wanted.putIfAbsent(name, new Service()));
         }
         wanted.forEach((name, saved) -> {
-            Service present = read(name);
+            Service present;
+            try {
+                present = read(name);
+            } catch (StoreException e) {
+                if (!name.equals(NODES) || e.code() != ErrorCode.PERMISSION_DENIED) {
+                    throw e;
+                }
+                leftOut.add("the records of the instances' nodes: " + e.getMessage());
+                return;
+            }
             if (name.equals(NODES) && !names.contains(NODES)) {
                 // Other instances depend on a node. So none is deleted, and named services only get their missing ones
                 // back.
@@ -282,7 +293,9 @@ final class ServiceRestore implements RestorePlan {
                 instance.write(writer, namespace);
                 writer.count(1);
             } catch (LocalFailure e) {
-                if (e.exitCode() != ExitCode.USAGE) {
+                // A team may own a service, but not the nodes that it shares with others.
+                if (e.exitCode() != ExitCode.USAGE
+                        && !(e.exitCode() == ExitCode.DENIED && change.service.equals(NODES))) {
                     throw e;
                 }
                 refused = true;

@@ -202,7 +202,7 @@ final class BackupTool implements Progress {
         result.setProperty("foreign", Boolean.toString(foreign));
         result.setProperty("cluster", Long.toString(rebuilt.clusterId()));
         result.setProperty("revision", Long.toString(rebuilt.state().revision()));
-        result.setProperty("time", Long.toString(rebuilt.state().wallTimeMs()));
+        result.setProperty("time", Long.toString(rebuilt.timeMs()));
         return rebuilt.state();
     }
 

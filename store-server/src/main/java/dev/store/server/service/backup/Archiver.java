@@ -45,6 +45,7 @@ final class Archiver {
     private final BackupSource source;
     private final OwnHistory history;
     private final Scrub scrub;
+    private final Neighbors neighbors;
 
     /** Null if the log does not continue the history. */
     private @Nullable ChangesUpload changes;
@@ -83,6 +84,7 @@ final class Archiver {
         this.term = term;
         this.source = term.source();
         this.history = new OwnHistory(context, term);
+        this.neighbors = new Neighbors(context);
         this.scrub = new Scrub(context, history);
         reloadAtNanos = clock.nanos();
         savedAtNanos = reloadAtNanos;
@@ -99,6 +101,7 @@ final class Archiver {
     void run() throws IOException {
         if (clock.isPast(reloadAtNanos)) {
             reload();
+            neighbors.report(history.coverage());
         }
         saveChangesIfDue();
         if (!isSnapshotDue()) {

@@ -23,7 +23,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ final class BackupJob {
     private final ServerSettings settings;
     private final BackupStatus status;
     private final PositionFile position;
-    private final Supplier<Optional<BackupPosition>> leaderPosition;
+    private final OtherVoters others;
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
     private final Thread thread = new NamedThreads("store-backup").newThread(this::run);
     private volatile boolean stopping;
@@ -54,18 +53,13 @@ final class BackupJob {
     private long checkedTerm;
     private long voterCheckAtNanos = System.nanoTime();
 
-    /** @param leaderPosition asks the leader, and blocks */
     BackupJob(
-            Replica replica,
-            ServerSettings settings,
-            BackupStatus status,
-            PositionFile position,
-            Supplier<Optional<BackupPosition>> leaderPosition) {
+            Replica replica, ServerSettings settings, BackupStatus status, PositionFile position, OtherVoters others) {
         this.replica = replica;
         this.settings = settings;
         this.status = status;
         this.position = position;
-        this.leaderPosition = leaderPosition;
+        this.others = others;
     }
 
     void start() {
@@ -126,6 +120,7 @@ final class BackupJob {
                 && replica.isLeader()
                 && replica.info().ready()
                 && replica.backupSource().founding().isFinal()) {
+            requireKey();
             archiver = new Archiver(context(), new Term());
             voterCheck = null;
             status.roleChanged();
@@ -146,6 +141,15 @@ final class BackupJob {
         }
     }
 
+    /** One voter with a forgotten setting must not upload the whole state in plain text. */
+    private void requireKey() throws IOException {
+        List<String> encrypting = settings.backup().keyFile().isEmpty() ? others.encrypting() : List.of();
+        if (!encrypting.isEmpty()) {
+            throw new IOException("backup.key-file is set on " + String.join(", ", encrypting)
+                    + ", but not on the leader; set it on all voters, or on none");
+        }
+    }
+
     private void follow() throws IOException {
         status.idle();
         ReplicaInfo info = replica.info();
@@ -155,7 +159,7 @@ final class BackupJob {
         }
         checkedTerm = info.term();
         voterCheckAtNanos = context().retryAtNanos();
-        Optional<BackupPosition> leader = leaderPosition.get();
+        Optional<BackupPosition> leader = others.leaderPosition();
         if (leader.isPresent()) {
             if (voterCheck == null) {
                 voterCheck = new VoterCheck(context());

@@ -1,42 +1,34 @@
 package dev.store.server.service.backup;
 
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.BackupNowRequest;
 import dev.store.api.v1.BackupNowResponse;
 import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.FoundingId;
-import dev.store.raft.ReplicaInfo;
 import dev.store.raft.v1.BackupPosition;
 import dev.store.server.core.backup.BackupControl;
 import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.BackupPeerGrpc;
 import dev.store.server.core.peer.v1.BackupPositionRequest;
 import dev.store.server.settings.ServerSettings;
-import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a member's {@link BackupJob} with the maintenance service and with the other members. Thread-safe. */
 final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements BackupControl {
 
-    private static final long POSITION_TIMEOUT_SECONDS = 2;
-    private static final long SNAPSHOT_TIMEOUT_HOURS = 24;
-
     private final ServerContext context;
     private final PositionFile position;
     private final BackupStatus status;
+    private final OtherVoters others;
     private final boolean drill;
 
     /** Null if this member saves no backup. */
@@ -48,10 +40,11 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
         this.position =
                 new PositionFile(settings.node().data(), settings.backup().target());
         this.status = new BackupStatus(settings.backup(), BackupClock.SYSTEM);
+        this.others = new OtherVoters(context.replica(), context.members());
         this.drill = settings.backup().isEnabled()
                 && Files.exists(settings.node().data().resolve(PositionFile.DRILL));
         this.job = settings.backup().isEnabled() && !drill
-                ? new BackupJob(context.replica(), settings, status, position, this::askLeader)
+                ? new BackupJob(context.replica(), settings, status, position, others)
                 : null;
     }
 
@@ -102,12 +95,8 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
 
     @Override
     public CompletableFuture<BackupNowResponse> saveNow(BackupNowRequest request) {
-        CompletableFuture<BackupNowResponse> saved = context.replica().isLeader()
-                ? saveHere(request)
-                : ClusterSurvey.adapt(BackupPeerGrpc.newFutureStub(leader())
-                                .withDeadlineAfter(SNAPSHOT_TIMEOUT_HOURS, TimeUnit.HOURS)
-                                .backupNow(request))
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(GrpcErrors.fromGrpc(failure)));
+        CompletableFuture<BackupNowResponse> saved =
+                context.replica().isLeader() ? saveHere(request) : others.saveOnLeader(request);
         return saved.thenApply(response ->
                 response.toBuilder().setHeader(context.headers().now()).build());
     }
@@ -119,30 +108,13 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
         return job.saveNow(request.getAcceptGaps());
     }
 
-    /** Empty if the leader does not respond, runs an older version or has saved nothing. The doctor then misses a recent check. */
-    private Optional<BackupPosition> askLeader() {
-        try {
-            return Optional.of(BackupPeerGrpc.newBlockingStub(leader())
-                            .withDeadlineAfter(POSITION_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .position(BackupPositionRequest.getDefaultInstance()))
-                    .filter(leader -> !leader.getNewest().isEmpty());
-        } catch (StoreException | StatusRuntimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private Channel leader() {
-        ReplicaInfo info = context.replica().info();
-        return info.members().stream()
-                .filter(member -> member.name().equals(info.leader()))
-                .map(member -> context.members().channel(member.clientEndpoint()))
-                .findFirst()
-                .orElseThrow(() -> new StoreException(ErrorCode.NO_LEADER, "no leader is known"));
-    }
-
     @Override
     public void position(BackupPositionRequest request, StreamObserver<BackupPosition> call) {
-        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(status.published()));
+        UnaryResponses.respond(
+                call,
+                () -> CompletableFuture.completedFuture(status.published().toBuilder()
+                        .setEncrypts(context.settings().backup().keyFile().isPresent())
+                        .build()));
     }
 
     @Override

@@ -18,6 +18,9 @@ final class Coverage {
         }
     }
 
+    /** Above the longest {@code backup.interval}. */
+    private static final long RECENT_MS = 70_000;
+
     private final Archive archive;
     private final Catalog catalog;
     private final BackupLedger ledger;
@@ -146,6 +149,11 @@ final class Coverage {
         return timeline.trusted().isEmpty()
                 ? 0
                 : timeline.trusted().get(timeline.trusted().size() - 1).timeMs();
+    }
+
+    /** Whether the cluster may still run. */
+    boolean isRecent() {
+        return nowMs - endedMs() < RECENT_MS;
     }
 
     /** The holes in the changes that the retention keeps, oldest first. */

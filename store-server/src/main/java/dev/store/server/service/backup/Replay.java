@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replay {
 
-    /** A cluster that has saved changes this recently may still run. */
-    private static final long RECENT_MS = 70_000;
-
     private final Coverage history;
     private final Archive archive;
     private final Window window;
@@ -44,8 +41,9 @@ public final class Replay {
      *
      * @param state open; the caller closes it
      * @param clusterId the id in the response headers of the cluster that saved it
+     * @param timeMs the time of the last write, or of its upload if its timestamp is from a clock that was ahead
      */
-    public record Rebuilt(Keyspace state, String history, long clusterId) {}
+    public record Rebuilt(Keyspace state, String history, long clusterId, long timeMs) {}
 
     Replay(Coverage history, Moment moment, Progress progress) {
         this.history = history;
@@ -65,7 +63,7 @@ public final class Replay {
 
     /** Whether the cluster that saved the history may still run. */
     public boolean isRecent() {
-        return System.currentTimeMillis() - history.endedMs() < RECENT_MS;
+        return history.isRecent();
     }
 
     /** Rebuilds the state in a scratch directory, which the caller deletes. */
@@ -83,7 +81,13 @@ public final class Replay {
                 progress.warn("a leader's clock was wrong: the state has a write of "
                         + Instant.ofEpochMilli(state.wallTimeMs()));
             }
-            return new Rebuilt(state, archive.history(), clusterId);
+            long timeMs = window.marks().stream()
+                    .filter(mark -> mark.index() >= state.applied().index())
+                    .findFirst()
+                    .map(Mark::timeMs)
+                    .filter(savedMs -> savedMs < state.wallTimeMs() - Timeline.SKEW_MS)
+                    .orElse(state.wallTimeMs());
+            return new Rebuilt(state, archive.history(), clusterId, timeMs);
         } catch (IOException | RuntimeException e) {
             state.close();
             throw e;

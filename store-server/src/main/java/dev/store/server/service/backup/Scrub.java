@@ -82,9 +82,8 @@ final class Scrub {
     /** Reads for a moment. At the end of a pass, returns a retention of which every needed object was read in that pass. */
     Optional<Retention> step(Supplier<Retention> current) throws IOException {
         long endNanos = clock.after(SLICE);
-        while (clock.isPast(resumeAtNanos) && drain(urgent, history.archive(), endNanos) && clock.isPast(passAtNanos)) {
-            // Objects from before the encryption was turned on are intact, although a restore needs a flag for them.
-            if (!drain(rest, history.archive().with(history.archive().envelope().lenient()), endNanos)) {
+        while (clock.isPast(resumeAtNanos) && drain(urgent, endNanos) && clock.isPast(passAtNanos)) {
+            if (!drain(rest, endNanos)) {
                 break;
             }
             Optional<Window> latest = history.coverage().latest();
@@ -128,14 +127,14 @@ final class Scrub {
     }
 
     /** Returns whether the queue is empty. */
-    private boolean drain(Set<String> queue, Archive archive, long endNanos) throws IOException {
+    private boolean drain(Set<String> queue, long endNanos) throws IOException {
         if (queue.isEmpty()) {
             return true;
         }
         Map<String, String> damaged = new HashMap<>(history.coverage().ledger().getDamagedMap());
         try {
             Iterator<String> names = queue.iterator();
-            while (names.hasNext() && !clock.isPast(endNanos) && check(archive, names.next(), damaged)) {
+            while (names.hasNext() && !clock.isPast(endNanos) && check(names.next(), damaged)) {
                 names.remove();
             }
         } finally {
@@ -145,9 +144,9 @@ final class Scrub {
     }
 
     /** Returns false if the object must be read again later. */
-    private boolean check(Archive archive, String name, Map<String, String> damaged) throws IOException {
+    private boolean check(String name, Map<String, String> damaged) throws IOException {
         try {
-            int bytes = archive.read(name).length;
+            int bytes = history.archive().read(name).length;
             readBytes += bytes;
             lastIntact = name;
             damaged.remove(name);

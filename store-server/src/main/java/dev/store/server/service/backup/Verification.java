@@ -56,6 +56,7 @@ public record Verification(long objects, long bytes, List<String> problems, List
         // Damage that the leader has recorded counts only if it costs a moment.
         damaged.keySet().removeAll(now.ledger().getDamagedMap().keySet());
         List<String> problems = new ArrayList<>(Failures.first(List.copyOf(damaged.values())));
+        var unused = now.archive().ledger(now.catalog(), problems::add);
         problems.addAll(Failures.first(real.gaps()));
         real.brokenEnd().ifPresent(problems::add);
         return new Verification(names.size(), bytes, problems, Backups.summaries(real));

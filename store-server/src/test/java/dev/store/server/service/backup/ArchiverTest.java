@@ -154,6 +154,8 @@ class ArchiverTest {
     void aGapIsFoundWithoutALedger() throws IOException {
         start(Map.of());
         backup.archiver.saveNow(false);
+        target.flipBit(last("ledger.*"));
+        assertThat(verify()).singleElement().asString().contains("ledger-");
         target.paths("(ledger|changes-2-2)-.*").forEach(target.objects::remove);
 
         assertThat(verify()).containsExactly("revisions 3 to 3 cannot be restored");
@@ -252,6 +254,8 @@ class ArchiverTest {
                     .isEqualTo(4);
             assertThat(backup.restore(backups.findOwn(backup.history(), "", "store", Moment.parse("latest"))))
                     .isEqualTo(5);
+            backup.run(3);
+            assertThat(backup.status().report().getRunningHistoriesList()).containsExactly(drill.history());
         }
     }
 

@@ -267,6 +267,14 @@ class ContinuousBackupTest {
 
             cluster.handLeadershipTo(follower);
             awaitNote(follower, "vanished");
+
+            TestCluster.Node keyless = cluster.follower();
+            keyless.stop();
+            settings.remove("backup.key-file");
+            cluster.restart(keyless);
+            cluster.awaitReady();
+            cluster.handLeadershipTo(keyless);
+            awaitNote(keyless, "but not on the leader");
         }
     }
 

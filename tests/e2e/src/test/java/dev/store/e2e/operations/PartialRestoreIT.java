@@ -140,6 +140,13 @@ class PartialRestoreIT {
                 .contains("hunter2", "peak-ewma", "\"draining\":true", "\"weight\":5");
         assertThat(store("service weight db a 1 --reset", "service resolve db --every -o json"))
                 .contains("\"weight\":70");
+
+        consul("-XPUT -d '{\"Node\": \"ext\"}'", "catalog/deregister");
+        store("role add team", "role grant team read,write web --kind services");
+        String team = " --token " + token("team", "team");
+        store("access mode enforce --token " + token("root", "admin"));
+        assertThat(run(cluster, 9, restore + " --service web --yes" + team)).contains("the instances' nodes");
+        assertThat(store("service resolve web --every" + team)).contains("10.0.0.9");
     }
 
     @Test
@@ -156,6 +163,9 @@ class PartialRestoreIT {
         assertThat(run(cluster, 9, restore))
                 .contains("approval rule of other", "canary release of pay/motd", "retention policy of pay");
         assertThat(store("config get pay/motd -n shop")).contains("hello");
+
+        store("config publish pay/motd bad -n shop", "config approval require pay -n shop");
+        assertThat(run(cluster, 9, restore.replace("--all", "--group pay"))).contains("when their request is approved");
     }
 
     @Test
