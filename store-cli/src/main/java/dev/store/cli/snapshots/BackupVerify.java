@@ -1,12 +1,14 @@
 package dev.store.cli.snapshots;
 
 import dev.store.cli.command.Context;
+import dev.store.cli.command.Durations;
 import dev.store.cli.command.Listing;
 import dev.store.cli.command.OfflineCommand;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Text;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,12 +24,23 @@ import picocli.CommandLine.Option;
         footer = {"", "Examples:", "  store backup verify --config /etc/store/store.yaml"})
 final class BackupVerify extends OfflineCommand {
 
+    /** The age at which the alert StoreBackupTooOld fires. */
+    private static final long OLD_MILLIS = 15 * 60_000;
+
     @Option(
             names = "--at",
             paramLabel = "MOMENT",
             order = 1,
             description = "The moment to restore: a time with its zone, or a revision. Default: latest.")
     String at = "latest";
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            order = 5,
+            description = "Exit with 1 if the backup ends longer ago than this. Default: only warn after 15m.")
+    @Nullable
+    String maxAge;
 
     @Mixin
     final BackupOptions backup = new BackupOptions();
@@ -41,6 +54,8 @@ final class BackupVerify extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
+        long maxAgeMillis = maxAge == null ? OLD_MILLIS : Durations.parseMillis("--max-age", maxAge);
+        long startMs = System.currentTimeMillis();
         try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context))) {
             backup.run(context, tool, "verify", history.request(at));
             Listing<String[]> windows = BackupList.windows(this, tool);
@@ -58,6 +73,18 @@ final class BackupVerify extends OfflineCommand {
                         ExitCode.NO);
             }
             BackupRestore.requireComplete(tool, "All other data can be restored.");
+            long endMs = Long.parseLong(tool.result("end"));
+            if (startMs - endMs > maxAgeMillis) {
+                String ended = "the backup has nothing after " + BackupList.time(endMs);
+                if (maxAge != null) {
+                    throw new LocalFailure(
+                            "BACKUP_NOT_FOUND",
+                            ended,
+                            "Check `store status`, and that this is the running cluster's history.",
+                            ExitCode.NO);
+                }
+                context.err().println("store: warning: " + ended);
+            }
             long objects = Long.parseLong(tool.result("objects"));
             long bytes = Long.parseLong(tool.result("bytes"));
             long secrets = Long.parseLong(tool.result("secrets"));

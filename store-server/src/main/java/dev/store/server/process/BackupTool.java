@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -134,14 +135,26 @@ final class BackupTool implements Progress {
     }
 
     private void verify() throws IOException {
+        List<Backups.Summary> windows = new ArrayList<>();
         Replay replay = backups().verify(from(), moment(), verification -> {
             result.setProperty("objects", Long.toString(verification.objects()));
             result.setProperty("bytes", Long.toString(verification.bytes()));
-            verification.windows().forEach(this::addWindow);
+            windows.addAll(verification.windows());
             verification.problems().forEach(problem -> add("problems", problem));
         });
-        try (Keyspace state = rebuild(replay, scratch)) {
+        windows.forEach(this::addWindow);
+        result.setProperty(
+                "end",
+                Long.toString(
+                        windows.stream().mapToLong(Backups.Summary::toMs).max().orElse(0)));
+        try (Keyspace state = rebuild(replay, scratch);
+                KeyspaceView view = state.view()) {
             checkSecrets(state, true);
+            long rotated = new OfflineSecrets(view, settings.secrets().keyFile()).rotationRevision();
+            if (windows.stream().anyMatch(window -> window.fromRevision() < rotated)) {
+                warn("the secrets before revision " + rotated + " may need an earlier master key; check them with --at "
+                        + (rotated - 1));
+            }
         }
     }
 

@@ -118,12 +118,11 @@ final class Archiver {
         SnapshotName saved = saveSnapshot();
         scrub.request();
         attempt(Task.CHECK, this::check);
-        Window latest = history.coverage()
-                .latest()
-                .filter(window -> window.snapshots().contains(saved))
-                .orElseThrow(() -> new IOException("the new snapshot is damaged already"));
+        if (!saved.equals(base)) {
+            throw new IOException("the new snapshot is damaged already");
+        }
         if (acceptGaps) {
-            history.acceptGapsBefore(latest);
+            history.acceptGaps();
         }
         history.saveLedger();
         status.listed(history.coverage());
@@ -311,12 +310,10 @@ final class Archiver {
         status.succeeded(Task.CHANGES);
     }
 
-    private void saved(String name) throws IOException {
+    private void saved(String name) {
         savedAtNanos = clock.nanos();
         history.remember(name);
-        status.publish(history.position().toBuilder()
-                .addAllKeys(history.archive().envelope().fingerprints())
-                .build());
+        status.publish(history.position());
     }
 
     /** Also asks for a snapshot if the object has another key than new objects get. */

@@ -120,7 +120,7 @@ final class BackupJob {
                 && replica.isLeader()
                 && replica.info().ready()
                 && replica.backupSource().founding().isFinal()) {
-            requireKey();
+            others.requireSharedKey(new Envelope(settings.backup().keyFile()).fingerprints());
             archiver = new Archiver(context(), new Term());
             voterCheck = null;
             status.roleChanged();
@@ -138,15 +138,6 @@ final class BackupJob {
             BackupNowResponse response = current.saveNow(waiting.stream().anyMatch(Request::acceptGaps))
                     .build();
             waiting.forEach(request -> request.response.complete(response));
-        }
-    }
-
-    /** One voter with a forgotten setting must not upload the whole state in plain text. */
-    private void requireKey() throws IOException {
-        List<String> encrypting = settings.backup().keyFile().isEmpty() ? others.encrypting() : List.of();
-        if (!encrypting.isEmpty()) {
-            throw new IOException("backup.key-file is set on " + String.join(", ", encrypting)
-                    + ", but not on the leader; set it on all voters, or on none");
         }
     }
 

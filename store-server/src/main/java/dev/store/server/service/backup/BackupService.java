@@ -16,6 +16,7 @@ import dev.store.server.core.peer.v1.BackupPeerGrpc;
 import dev.store.server.core.peer.v1.BackupPositionRequest;
 import dev.store.server.settings.ServerSettings;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -110,11 +111,15 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
 
     @Override
     public void position(BackupPositionRequest request, StreamObserver<BackupPosition> call) {
-        UnaryResponses.respond(
-                call,
-                () -> CompletableFuture.completedFuture(status.published().toBuilder()
-                        .setEncrypts(context.settings().backup().keyFile().isPresent())
-                        .build()));
+        UnaryResponses.respond(call, () -> context.reads().pool().submit(() -> {
+            try {
+                return status.published().toBuilder()
+                        .addAllKeys(new Envelope(context.settings().backup().keyFile()).fingerprints())
+                        .build();
+            } catch (IOException e) {
+                throw new StoreException(ErrorCode.BACKUP_FAILED, Failures.describe(e));
+            }
+        }));
     }
 
     @Override

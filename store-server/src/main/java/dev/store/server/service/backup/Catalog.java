@@ -46,6 +46,7 @@ final class Catalog {
     private final NavigableSet<Long> ledgers = new TreeSet<>();
     private final Set<String> emptied = new HashSet<>();
     private long lastIndex = -1;
+    private long lastPartIndex = -1;
     private boolean forked;
     private int objects;
 
@@ -77,6 +78,7 @@ final class Catalog {
             parts.index = number(fields, 1);
             parts.timeMs = number(fields, 2);
             parts.bytes += bytes;
+            lastPartIndex = Math.max(lastPartIndex, parts.index);
         } else if (fields.usePattern(PARTIAL_FILE).matches()) {
             partialFileTimes.put(name, number(fields, 1));
         } else if (fields.usePattern(LEDGER_FILE).matches()) {
@@ -124,9 +126,13 @@ final class Catalog {
         return objects;
     }
 
-    /** The last log index that any name mentions; -1 if there is none. */
+    /** The last log index of the changes and manifests; -1 if there is none. */
     long lastIndex() {
         return lastIndex;
+    }
+
+    long lastPartIndex() {
+        return lastPartIndex;
     }
 
     /** In log order, also the incomplete ones. */

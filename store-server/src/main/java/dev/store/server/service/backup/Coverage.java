@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The moments that one history can restore: its {@link Catalog}, without the objects that its ledger names as damaged. Immutable. */
@@ -126,8 +127,13 @@ final class Coverage {
     /** The window with the newest changes; empty if they cannot be restored. */
     Optional<Window> latest() {
         return windows.stream()
-                .filter(window -> window.lastIndex() >= catalog.lastIndex())
+                .filter(window -> window.lastIndex() >= reachedIndex())
                 .findFirst();
+    }
+
+    /** How far the log is known to have come. The ledger and the parts of a snapshot can outlast the other objects. */
+    private long reachedIndex() {
+        return Math.max(catalog.lastIndex(), Math.max(catalog.lastPartIndex(), ledger.getFloorIndex()));
     }
 
     /** The last window that has a moment. */
@@ -183,14 +189,24 @@ final class Coverage {
         return windows.stream().map(Window::oldest).reduce((older, newer) -> newer.index() <= index ? newer : older);
     }
 
-    /** Describes the revisions before the last window that should be restorable, but are not. */
+    /** Describes the gaps that no operator has accepted. */
     List<String> gaps() {
-        List<String> gaps = new ArrayList<>();
+        return lostRevisions().entrySet().stream()
+                .filter(gap -> ledger.getAcceptedGapsMap().entrySet().stream()
+                        .noneMatch(
+                                accepted -> accepted.getKey() <= gap.getKey() && gap.getValue() <= accepted.getValue()))
+                .map(gap -> "revisions " + gap.getKey() + " to " + gap.getValue() + " cannot be restored")
+                .toList();
+    }
+
+    /** The first and the last revision of each range before the last window that should be restorable, but is not. */
+    Map<Long, Long> lostRevisions() {
+        Map<Long, Long> gaps = new TreeMap<>();
         long next =
                 ledger.getBeganMs() == 0 ? floor().map(SnapshotName::revision).orElse(0L) : ledger.getFromRevision();
         for (Window window : windows) {
             if (window.oldest().revision() > next) {
-                gaps.add("revisions " + next + " to " + (window.oldest().revision() - 1) + " cannot be restored");
+                gaps.put(next, window.oldest().revision() - 1);
             }
             next = Math.max(next, window.lastRevision() + 1);
         }
@@ -202,10 +218,15 @@ final class Coverage {
         if (latest().isPresent() || catalog.lastIndex() < 0) {
             return Optional.empty();
         }
-        return Optional.of(holes().stream()
-                .reduce((older, newer) -> newer)
-                .map(hole -> hole.describe() + ", and no complete snapshot follows them")
-                .orElse("it has changes, but no complete snapshot"));
+        if (windows.isEmpty()) {
+            return Optional.of("it has changes, but no complete snapshot");
+        }
+        long first = windows.get(windows.size() - 1).lastIndex() + 1;
+        Hole hole = holes().stream()
+                .filter(listed -> listed.last() >= first)
+                .findFirst()
+                .orElse(new Hole(first, reachedIndex()));
+        return Optional.of(hole.describe() + ", and no complete snapshot follows them");
     }
 
     /** Describes the objects that are known to be damaged, and the missing parts of snapshots. */

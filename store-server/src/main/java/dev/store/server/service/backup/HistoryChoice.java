@@ -41,7 +41,8 @@ record HistoryChoice(List<Coverage> histories, Moment moment) {
         FoundingId theirs = Histories.founding(other.history());
         // Only a restore moves a cluster to revisions that no other one has used.
         boolean sameRevisions = ours.equals(theirs) || (!ours.isRestored() && !theirs.isRestored());
-        return sideBySide || (!moment.isTime() && sameRevisions);
+        // A cluster whose uploads have stopped may still have run at any later time.
+        return sideBySide || (moment.isTime() ? !moment.isBefore(other) : sameRevisions);
     }
 
     /** Whether one history was restored from another, perhaps in several steps. Earlier versions recorded no parent. */

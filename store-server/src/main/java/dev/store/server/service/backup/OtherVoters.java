@@ -13,6 +13,7 @@ import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.peer.v1.BackupPeerGrpc;
 import dev.store.server.core.peer.v1.BackupPositionRequest;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,15 +31,27 @@ record OtherVoters(Replica replica, GrpcMembers members) {
                 .filter(position -> !position.getNewest().isEmpty());
     }
 
-    /** Blocks. Names the voters that respond and have {@code backup.key-file}. */
-    List<String> encrypting() {
+    /** Blocks. Fails if this member alone would change the backup's key, or would upload in plain text what another voter encrypts. */
+    void requireSharedKey(List<String> own) throws IOException {
         ReplicaInfo info = replica.info();
-        return info.members().stream()
-                .filter(member -> !member.learner()
-                        && !member.name().equals(info.name())
-                        && position(member).filter(BackupPosition::getEncrypts).isPresent())
+        List<ReplicaInfo.MemberAddress> voters =
+                info.members().stream().filter(member -> !member.learner()).toList();
+        List<String> lacking = voters.stream()
+                .filter(member -> !member.name().equals(info.name()))
+                .filter(member -> position(member)
+                        .map(BackupPosition::getKeysList)
+                        .filter(keys -> !keys.isEmpty() && (own.isEmpty() || !keys.contains(own.get(0))))
+                        .isPresent())
                 .map(ReplicaInfo.MemberAddress::name)
                 .toList();
+        if (own.isEmpty() && !lacking.isEmpty()) {
+            throw new IOException("backup.key-file is set on " + String.join(", ", lacking)
+                    + ", but not on the leader; set it on all voters, or on none");
+        }
+        if (lacking.size() > voters.size() / 2) {
+            throw new IOException("the leader's backup key " + own.get(0) + " is missing on "
+                    + String.join(", ", lacking) + "; give all voters one file with all keys");
+        }
     }
 
     CompletableFuture<BackupNowResponse> saveOnLeader(BackupNowRequest request) {

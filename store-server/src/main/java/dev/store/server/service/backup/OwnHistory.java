@@ -182,13 +182,12 @@ final class OwnHistory {
                         .build());
     }
 
-    /** Records that an operator knows of the moments that were lost before a window. */
-    void acceptGapsBefore(Window window) {
-        BackupLedger ledger = coverage().ledger();
+    /** Records that an operator knows of the moments that are lost now. */
+    void acceptGaps() {
         coverage = coverage()
-                .with(ledger.toBuilder()
-                        .setFromRevision(Math.max(
-                                ledger.getFromRevision(), window.oldest().revision()))
+                .with(coverage().ledger().toBuilder()
+                        .clearAcceptedGaps()
+                        .putAllAcceptedGaps(coverage().lostRevisions())
                         .clearNotice()
                         .build());
     }

@@ -85,6 +85,8 @@ class ArchiverTest {
                 .isEqualTo(verify());
         assertThat(backup.archiver.saveNow(true).getGapsList()).isEmpty();
         assertThat(verify()).isEmpty();
+        target.objects.remove(last("changes-1-1-.*"));
+        assertThat(verify()).containsExactly("revisions 2 to 3 cannot be restored");
     }
 
     @Test
@@ -257,6 +259,26 @@ class ArchiverTest {
             backup.run(3);
             assertThat(backup.status().report().getRunningHistoriesList()).containsExactly(drill.history());
         }
+    }
+
+    @Test
+    void aClusterWhoseUploadsHaveStoppedIsStillACandidate() throws IOException {
+        start(Map.of());
+        try (SimulatedBackup drill = backup.restoredCopy()) {
+            drill.writeFor(3);
+
+            assertThatThrownBy(() -> backup.backups().find("store", SimulatedBackup.at(time.realMs - 1_000)))
+                    .hasMessageContaining("several histories");
+        }
+    }
+
+    @Test
+    void thePartsOfALostSnapshotShowThatTheEndIsMissing() throws IOException {
+        start(Map.of());
+        backup.archiver.saveNow(false);
+        target.paths("(changes|snapshot)-[34]-.*").forEach(target.objects::remove);
+
+        assertThatThrownBy(() -> backup.restore("latest")).hasMessageContaining("entries 3 to 3 are missing");
     }
 
     @Test

@@ -247,25 +247,25 @@ class ContinuousBackupTest {
 
     @Test
     void aVoterReportsItsOwnKeyAndItsOwnDirectory() throws IOException {
+        Path shared = directory.resolve("shared.key");
+        MasterKeyFile.add(shared);
         for (String name : List.of("n1", "n2", "n3")) {
-            MasterKeyFile.add(directory.resolve(name + ".key"));
+            Files.copy(shared, directory.resolve(name + ".key"));
             Files.createDirectory(target.resolve(name));
         }
         settings.put("backup.key-file", directory + "/" + TestCluster.NODE_NAME + ".key");
         settings.put("backup.target", target + "/" + TestCluster.NODE_NAME);
         try (TestCluster cluster = TestCluster.start(directory.resolve("data"), 3, settings)) {
             TestCluster.Node follower = cluster.follower();
-            awaitNote(follower, "give all voters one file");
-            for (String name : List.of("n2", "n3")) {
-                Files.copy(
-                        directory.resolve("n1.key"),
-                        directory.resolve(name + ".key"),
-                        StandardCopyOption.REPLACE_EXISTING);
-            }
             awaitNote(follower, "must share one target");
             assertThat(metrics(follower)).contains("store_backup_failing 1");
+            Path key = directory.resolve(follower.name() + ".key");
+            MasterKeyFile.add(key);
+            awaitNote(follower, "but the leader's has");
 
             cluster.handLeadershipTo(follower);
+            awaitNote(follower, "is missing on");
+            Files.copy(shared, key, StandardCopyOption.REPLACE_EXISTING);
             awaitNote(follower, "vanished");
 
             TestCluster.Node keyless = cluster.follower();

@@ -80,6 +80,7 @@ class BackupChecksIT {
         List<Path> saved = objects();
         assertThat(run(0, "backup verify" + config)).contains("verified", "decrypted 1 secret entry");
 
+        assertThat(run(1, "backup verify --max-age 1ms" + config)).contains("has nothing after");
         MasterKeyFile.add(directory.resolve("other"));
         String otherKey = " --set secrets.key-file=" + directory.resolve("other");
         String needed = MasterKeyFile.fingerprint(MasterKeyFile.parse(MasterKeyFile.read(directory.resolve("key")))

@@ -144,7 +144,7 @@ class PartialRestoreIT {
         consul("-XPUT -d '{\"Node\": \"ext\"}'", "catalog/deregister");
         store("role add team", "role grant team read,write web --kind services");
         String team = " --token " + token("team", "team");
-        store("access mode enforce --token " + token("root", "admin"));
+        store("access mode enforce --token " + token("root", "administrator"));
         assertThat(run(cluster, 9, restore + " --service web --yes" + team)).contains("the instances' nodes");
         assertThat(store("service resolve web --every" + team)).contains("10.0.0.9");
     }
@@ -165,7 +165,8 @@ class PartialRestoreIT {
         assertThat(store("config get pay/motd -n shop")).contains("hello");
 
         store("config publish pay/motd bad -n shop", "config approval require pay -n shop");
-        assertThat(run(cluster, 9, restore.replace("--all", "--group pay"))).contains("when their request is approved");
+        assertThat(run(cluster, 9, restore.replace("--all", "--group pay --token " + token("team", "writer"))))
+                .contains("when their request is approved");
     }
 
     @Test

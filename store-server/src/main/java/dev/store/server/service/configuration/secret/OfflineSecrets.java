@@ -75,6 +75,11 @@ public final class OfflineSecrets {
                                 + locked.get(0) + ". They need " + missingKey() + ", but " + masters.whyNoKey()));
     }
 
+    /** The revision of the last rotation of the keys; 0 if there was none. Earlier states may need another master key. */
+    public long rotationRevision() {
+        return keyring.keys().size() > 1 ? keyring.stored().modRevision() : 0;
+    }
+
     private String missingKey() throws IOException {
         KeyRecord row = keyringRow.orElseThrow();
         String fingerprint = KeyringRecord.parseFrom(row.value()).getMasterFingerprint();
