@@ -32,6 +32,7 @@ class CallerRulesTest {
     void onlyPeerServicesAreBoundWithoutACaller() throws IOException {
         assertThat(filesWith(GENERATED_SERVICE))
                 .containsExactlyInAnyOrder(
+                        "BackupService.java",
                         "ClientList.java",
                         "ClusterStatusReport.java",
                         "ForwardingService.java",

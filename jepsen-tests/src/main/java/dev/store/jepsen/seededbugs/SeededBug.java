@@ -190,9 +190,8 @@ enum SeededBug {
             FaultGroup.NONE,
             raft(
                     "keyspace/apply/BatchApplier",
-                    "sessions.endBatch(leaseTimeMs, batch);\n        return results;",
-                    "sessions.endBatch(leaseTimeMs, batch);\n        java.util.Collections.reverse(results);\n"
-                            + "        return results;")),
+                    "sessions.endBatch(leaseTimeMs, batch);",
+                    "sessions.endBatch(leaseTimeMs, batch);\n        java.util.Collections.reverse(results);")),
     /** A transaction stops after its first put. */
     HALF_TRANSACTION(
             WorkloadKind.BANK,

@@ -154,6 +154,7 @@ class RetrySafetyTest {
                         ErrorCode.APPROVAL_REQUIRED,
                         ErrorCode.REQUEST_NOT_FOUND,
                         ErrorCode.REQUEST_CLOSED,
+                        ErrorCode.BACKUP_FAILED,
                         ErrorCode.LOCK_NOT_HELD,
                         ErrorCode.LOCK_MISMATCH,
                         ErrorCode.LATCH_NOT_FOUND,
