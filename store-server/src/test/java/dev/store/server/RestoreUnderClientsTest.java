@@ -79,7 +79,16 @@ class RestoreUnderClientsTest {
     }
 
     /** Replaces the running cluster with a new one that is restored from the backup. */
-    private void restoreAs(String name) throws IOException {
+    @Test
+    void aRestoreBeginsAboveTheRevisionOfALaterImport() throws Exception {
+        save();
+        restoreAs("above", "--above-revision=" + (1L << 50));
+
+        app.kv().put("k", "new").join();
+        assertThat(cluster.node(0).revision()).isGreaterThan(1L << 50);
+    }
+
+    private void restoreAs(String name, String... flags) throws IOException {
         Node node = cluster.node(0);
         node.stop();
         Path data = directory.resolve("data").resolve(node.name());
@@ -90,13 +99,16 @@ class RestoreUnderClientsTest {
         }
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
         ExitCode code = new ServerMain(nowhere, nowhere, Map.of())
-                .run(List.of(
-                        "snapshot",
-                        "restore",
-                        backup.toString(),
-                        "--cluster.name=" + name,
-                        "--node.name=" + node.name(),
-                        "--node.data=" + data));
+                .run(Stream.concat(
+                                Stream.of(
+                                        "snapshot",
+                                        "restore",
+                                        backup.toString(),
+                                        "--cluster.name=" + name,
+                                        "--node.name=" + node.name(),
+                                        "--node.data=" + data),
+                                Stream.of(flags))
+                        .toList());
         assertThat(code).isEqualTo(ExitCode.OK);
         settings.put("cluster.name", name);
         cluster.restart(node);

@@ -2,6 +2,7 @@ package dev.store.server.process;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
+import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.StateRestore;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -183,6 +184,7 @@ final class BackupTool implements Progress {
             checkSecrets(
                     state,
                     drill || hasSettingsFile || settings.secrets().keyFile().isPresent());
+            RestoredCluster.beginAbove(data, replay.highestRevision());
             PositionFile.restored(data, result.getProperty("history"), drill);
             directory.install(state, settings.node().name(), settings.cluster().id(), Clock.systemUTC());
         }

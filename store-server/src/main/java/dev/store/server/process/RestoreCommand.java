@@ -2,6 +2,7 @@ package dev.store.server.process;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
+import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.process.runtime.ExitCode;
@@ -27,11 +28,13 @@ import java.util.Optional;
  */
 public final class RestoreCommand {
     private static final String HELP = """
-            Usage: store snapshot restore FILE --cluster.name=NEW [--config FILE] [--KEY=VALUE ...]
+            Usage: store snapshot restore FILE --cluster.name=NEW [--above-revision=N] [--config FILE] [--KEY=VALUE ...]
 
             Creates a data directory from a file that store snapshot save wrote. The directory (node.data) must be
             empty, and the cluster name (or cluster.id) must differ from that of the old cluster. Then start the node
             with the same settings. It forms a single-node cluster; add further nodes with store member add.
+
+            If a migration after the snapshot has raised the revision, pass the old cluster's as --above-revision.
 
             Example:
               store snapshot restore backup.store --cluster.name=shop-2 --node.name=n1 --node.data=/var/lib/store
@@ -39,6 +42,8 @@ public final class RestoreCommand {
 
             See store server --help for the keys.
             """;
+
+    private static final String ABOVE = "--above-revision=";
 
     private final PrintStream out;
     private final Map<String, String> environment;
@@ -58,6 +63,7 @@ public final class RestoreCommand {
             throw new SettingsException(List.of("no file (expected: store snapshot restore FILE, see --help)"));
         }
         Path file = Path.of(flags.remove(0));
+        long aboveRevision = takeAboveRevision(flags);
         ServerArguments command = ServerArguments.parse(flags);
         ServerSettings settings = SettingsLoader.load(
                         new SettingsSources(command.fileOr(environment), environment, command.flags()))
@@ -71,10 +77,23 @@ public final class RestoreCommand {
             throw new StartFailure(ExitCode.FAILED, file + ": cannot be read (expected: a snapshot file)");
         }
         DataDirectoryCheck.check(settings.node().data());
-        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings));
+        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings, aboveRevision));
     }
 
-    private ExitCode restore(Path file, ServerSettings settings) {
+    /** Removes the one flag that is not a setting, and returns its value or 0. */
+    private static long takeAboveRevision(List<String> flags) {
+        String flag = flags.stream()
+                .filter(given -> given.startsWith(ABOVE))
+                .findFirst()
+                .orElse(ABOVE + 0);
+        if (!flag.matches(ABOVE + "\\d{1,16}")) {
+            throw new SettingsException(List.of(flag + " (expected: a revision of at most 16 digits)"));
+        }
+        flags.remove(flag);
+        return Long.parseLong(flag.substring(ABOVE.length()));
+    }
+
+    private ExitCode restore(Path file, ServerSettings settings, long aboveRevision) {
         try {
             Restored restored = SnapshotRestore.restore(
                     file,
@@ -82,6 +101,7 @@ public final class RestoreCommand {
                     settings.cluster().id(),
                     settings.node().data(),
                     Clock.systemUTC());
+            RestoredCluster.beginAbove(settings.node().data(), aboveRevision);
             out.println("restored revision " + restored.revision() + " of cluster " + restored.fromGroup() + " into "
                     + settings.node().data().toAbsolutePath().normalize() + " for member "
                     + settings.node().name() + " of new cluster "

@@ -34,12 +34,16 @@ public final class RestoredCluster {
      */
     private static final String INDEX_MARK = "RESTORED-AT";
 
+    /** The file with a revision that the old cluster is known to have reached. An import can raise it above the clock's. */
+    private static final String FLOOR = "RESTORED-ABOVE";
+
     /** The jump to use if the clock is wrong: more revisions than can be issued between a backup and its restore. */
     private static final long LEAP = 1_000_000_000;
 
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     private final String clusterId;
+    private final long floorRevision;
     private final Clock clock;
     private final Supplier<String> clusterOfState;
     /** Never becomes false again. */
@@ -53,9 +57,17 @@ public final class RestoredCluster {
         boolean hasIndex = Files.exists(indexMark);
         this.clusterId = options.groupId()
                 + (hasIndex ? "@" + Files.readString(indexMark).strip() : "");
+        Path floor = options.dataDirectory().resolve(FLOOR);
+        this.floorRevision =
+                Files.exists(floor) ? Long.parseLong(Files.readString(floor).strip()) : 0;
         this.clock = clock;
         this.clusterOfState = clusterOfState;
         this.begun = !hasIndex && !Files.exists(options.dataDirectory().resolve(MARK));
+    }
+
+    /** Makes the cluster of a restored data directory begin above a revision. */
+    public static void beginAbove(Path dataDirectory, long revision) throws IOException {
+        Directories.writeAtomically(dataDirectory.resolve(FLOOR), (revision + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     static void mark(Path dataDirectory, long index) throws IOException {
@@ -107,7 +119,8 @@ public final class RestoredCluster {
             // An import can raise the revision above the clock's. Two restores of such a state must differ too.
             entry.setIncarnation(Incarnation.newBuilder()
                     .setClusterId(clusterId)
-                    .setRevision(byClock)
+                    .setRevision(
+                            floorRevision == 0 || byClock > floorRevision ? byClock : floorRevision + LEAP + byClock)
                     .setLeap(LEAP + byClock));
         }
     }

@@ -66,6 +66,14 @@ public final class Replay {
         return history.isRecent();
     }
 
+    /** The highest revision that the history mentions, whether or not it can be restored. */
+    public long highestRevision() {
+        return history.catalog().marks().stream()
+                .mapToLong(Mark::revision)
+                .max()
+                .orElse(0);
+    }
+
     /** Rebuilds the state in a scratch directory, which the caller deletes. */
     public Rebuilt run(Path scratch) throws IOException {
         Path directory = scratch.resolve("state");
