@@ -95,7 +95,7 @@ final class Migration {
         if (plan.position.revision() > HIGH_REVISION) {
             notes.add(
                     "Warning: Store's revision will exceed " + plan.position.revision()
-                            + ". Take a new backup afterwards, because restoring an older one can take the fencing tokens of all namespaces back.");
+                            + ". To restore an older snapshot file, pass that as --above-revision, or the fencing tokens of all namespaces go back.");
         }
         if (plan.refusal == null) {
             report.comparison("plan", plan.pass.tally, notes);
