@@ -118,7 +118,7 @@ final class LeaseCommands {
         return true;
     }
 
-    /** Gives a lease at least the remaining time that it has in the source. The new epoch voids an expiry that is under way. */
+    /** Gives a lease at least the remaining time that it has in the source. The new epoch voids an expiry that is in flight. */
     void extend(ImportedLease wanted, String namespace) {
         LeaseState lease = leases.require(wanted.getLeaseId(), namespace);
         long deadlineMs = Math.max(lease.deadlineMs(), batch.leaseTimeMs() + wanted.getRemainingMs());
