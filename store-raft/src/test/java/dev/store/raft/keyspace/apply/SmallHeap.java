@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.Delete;
+import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
@@ -142,6 +143,7 @@ public final class SmallHeap implements AutoCloseable {
                 expect(0, apply(delete("large/")).getDelete().getDeleted());
             }
             case ZNODE -> znodes();
+            case IMPORT_BATCH -> imports();
             case KIND_NOT_SET -> throw new IllegalArgumentException("kind: none");
         }
     }
@@ -166,6 +168,25 @@ public final class SmallHeap implements AutoCloseable {
                         .getTxns(0)
                         .getOpsCount());
         expect(1, apply(revoke(session)).getRevokeLease().getDeleted());
+    }
+
+    /** One import replaces and deletes more data than fits into the heap. */
+    private void imports() {
+        largeValues(VALUES, 0);
+        Command.Builder command = Command.newBuilder();
+        ImportBatch.Builder batch =
+                command.getImportBatchBuilder().getBatchBuilder().setSourceRevision(1);
+        batch.getScopeBuilder().setPrefix(Commands.bytes("large/"));
+        for (int i = 0; i < VALUES; i++) {
+            batch.addKeysBuilder()
+                    .setKey(large(i))
+                    .setCreateRevision(1)
+                    .setModRevision(1)
+                    .setVersion(1)
+                    .setDelete(i % 2 == 0);
+        }
+        expect(1, apply(command.build()).getImported() ? 1 : 0);
+        expect(VALUES / 2, apply(delete("large/")).getDelete().getDeleted());
     }
 
     private ZnodeResult applyZnode(Command command) {
