@@ -24,6 +24,11 @@
       <arg file="${checkout}"/>
       <arg file="${staged}/lib"/>
     </exec>
+    <java sourcefile="${module}/src/build/InflateJars.java" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <arg file="${staged}/lib/kubernetes"/>
+      <arg file="${staged}/lib/cli-templates"/>
+    </java>
     <chmod dir="${staged}/bin" includes="*" perm="755"/>
 
     <!-- The launcher uses a class archive only with the build that it was made from. -->

@@ -1,0 +1,43 @@
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * A build step that stores the libraries in the given directories without compression. A package then compresses their similar classes
+ * together, which makes their part of the download a quarter smaller.
+ */
+final class InflateJars {
+    public static void main(String[] directories) throws IOException {
+        for (String directory : directories) {
+            try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(directory), "*.jar")) {
+                for (Path jar : jars) {
+                    if (!Files.isSymbolicLink(jar)
+                            && !jar.getFileName().toString().startsWith("store-")) {
+                        Files.write(jar, inflate(jar));
+                    }
+                }
+            }
+        }
+    }
+
+    private static byte[] inflate(Path jar) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipFile in = new ZipFile(jar.toFile());
+                ZipOutputStream out = new ZipOutputStream(bytes)) {
+            for (ZipEntry entry : Collections.list(in.entries())) {
+                ZipEntry stored = new ZipEntry(entry);
+                stored.setMethod(ZipEntry.STORED);
+                stored.setCompressedSize(entry.getSize());
+                out.putNextEntry(stored);
+                in.getInputStream(entry).transferTo(out);
+            }
+        }
+        return bytes.toByteArray();
+    }
+}
