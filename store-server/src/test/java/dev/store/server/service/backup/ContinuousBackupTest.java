@@ -263,7 +263,7 @@ class ContinuousBackupTest {
             MasterKeyFile.add(key);
             awaitNote(follower, "but the leader's has");
 
-            cluster.handLeadershipTo(follower);
+            TestCluster.awaitServed("the transfer", () -> cluster.handLeadershipTo(follower));
             awaitNote(follower, "is missing on");
             Files.copy(shared, key, StandardCopyOption.REPLACE_EXISTING);
             awaitNote(follower, "vanished");
@@ -273,7 +273,7 @@ class ContinuousBackupTest {
             settings.remove("backup.key-file");
             cluster.restart(keyless);
             cluster.awaitReady();
-            cluster.handLeadershipTo(keyless);
+            TestCluster.awaitServed("the transfer", () -> cluster.handLeadershipTo(keyless));
             awaitNote(keyless, "but not on the leader");
         }
     }
