@@ -4,11 +4,13 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.layouts.FileTree;
 import dev.store.cli.layouts.SpringRepository;
+import dev.store.cli.layouts.WorkingTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Parameters;
                     + " Schemas are in .schemas/, and labels and descriptions in manifest.json.",
             "The command validates everything and shows the plan before it writes. It never replaces a change made"
                     + " since the plan, and records the git commit in the history.",
-            "An existing secret is changed only if --secret names it."
+            "An existing secret is changed only if --secret or the manifest names it."
         },
         footer = {
             "",
@@ -36,6 +38,8 @@ import picocli.CommandLine.Parameters;
             "  store config apply nacos_config_export.zip"
         })
 final class ConfigApply extends PlanCommand {
+    private static final String COMPLETE =
+            " (expected: a complete checkout with current submodules, or a commit of the deletion)";
     private static final Pattern CONFIGURATION_FILE = Pattern.compile("(.*/)?[^./][^/]*\\.(ya?ml|properties)");
 
     /** The layouts that a user can choose. */
@@ -74,6 +78,11 @@ final class ConfigApply extends PlanCommand {
     /** The skipped files that another layout might read. */
     private List<String> misplaced = List.of();
 
+    /** The paths that git has but the source lacks, and that may hold selected entries. */
+    private List<String> missing = List.of();
+
+    private Map<String, String> ignoredSchemas = Map.of();
+
     ConfigApply(Context context) {
         super(context);
     }
@@ -96,13 +105,21 @@ final class ConfigApply extends PlanCommand {
             boolean spring = layout == Layout.spring
                     || !searchPaths.isEmpty()
                     || (layout == Layout.auto && SpringRepository.isRecognized(tree.paths()));
-            ConfigSet set = new DirectoryReader(tree).read(spring ? new SpringRepository(searchPaths) : null);
+            DirectoryReader reader = new DirectoryReader(tree, selection.secrets);
+            ConfigSet set = reader.read(spring ? new SpringRepository(searchPaths) : null);
             misplaced = tree.skipped().keySet().stream()
                     .filter(path -> tree.paths().contains(path)
+                            && !WorkingTree.IGNORED.equals(tree.skipped().get(path))
                             && CONFIGURATION_FILE.matcher(path).matches())
                     .toList();
-            leaveOutIgnoredFiles(tree, set);
-            String git = commit != null ? commit : tree.gitCommit();
+            ignoredSchemas = reader.ignoredSchemas();
+            Set<String> absent = tree.missing();
+            requireMetadata(absent);
+            missing = absent.stream()
+                    .filter(path -> spring || maySelect(tree, path))
+                    .toList();
+            set.entries.forEach(this::inspect);
+            String git = commit != null ? commit : tree.gitCommit(absent.isEmpty());
             String origin = git == null ? "" : "git " + git;
             Set<String> groups = new TreeSet<>();
             if (spring) {
@@ -115,22 +132,52 @@ final class ConfigApply extends PlanCommand {
         }
     }
 
-    /** A file that git ignores is often a decrypted secret, which must not be printed or stored as plain text. */
-    private void leaveOutIgnoredFiles(FileTree tree, ConfigSet set) {
-        Set<String> ignored = tree.ignoredByGit();
-        set.entries.replaceAll((name, entry) -> {
-            if (!ignored.contains(entry.file()) || entry.isSecret() || selection.secrets.contains(name)) {
-                return entry;
+    private static void requireMetadata(Set<String> absent) {
+        for (String file : DirectoryReader.METADATA) {
+            if (absent.contains(file)) {
+                throw FileTree.invalid(file, "is in the commit but not on the disk, and may mark secrets" + COMPLETE);
             }
-            tree.skip(entry.file(), "git ignores it (expected: a file that git tracks, or a secret)");
-            return ConfigSet.Entry.withoutContent(
-                    entry.draft().toBuilder().clearContent().build());
+        }
+    }
+
+    /** Whether a missing path may stand for a selected entry or schema. Links and the manifest can put a file into any group. */
+    private boolean maySelect(FileTree tree, String path) {
+        Set<String> groups = selection.groupsToRead();
+        String top = path.split("/", 2)[0];
+        return (groups.isEmpty() ? !top.startsWith(".") : groups.contains(top))
+                || top.equals(FileTree.SCHEMAS)
+                || tree.linksDirectories()
+                || tree.paths().contains(ConfigManifest.NAME);
+    }
+
+    /** Warns of a selected entry's content. A secret that the source marks counts as named, or it would never be rotated. */
+    private void inspect(String name, ConfigSet.Entry entry) {
+        if (entry.isKnown() && selection.includes(name)) {
+            ContentWarnings.unreadableBySpring(context, entry.draft());
+            if (entry.isSecret() && !selection.secrets.contains(name)) {
+                selection.secrets.add(name);
+            }
+        }
+    }
+
+    @Override
+    void checkDeletions(ChangePlan plan) {
+        if (!missing.isEmpty()) {
+            throw FileTree.invalid(
+                    missing.get(0),
+                    "is in the commit but not checked out, so --prune could delete its entries" + COMPLETE);
+        }
+        ignoredSchemas.forEach((name, file) -> {
+            if (plan.schemas.containsKey(name)) {
+                throw FileTree.invalid(
+                        file, "was skipped, so --prune would delete its schema (expected: a file that git tracks)");
+            }
         });
+        checkLayout(plan);
     }
 
     /** A wrong guess of the layout gives every file another name, and so makes every entry look deleted. */
-    @Override
-    void checkDeletions(ChangePlan plan) {
+    private void checkLayout(ChangePlan plan) {
         if (layout != Layout.auto || !searchPaths.isEmpty()) {
             return;
         }

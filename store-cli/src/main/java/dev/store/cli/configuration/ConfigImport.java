@@ -74,6 +74,7 @@ final class ConfigImport extends CallCommand {
         ExportDirectory source = new ExportDirectory(Path.of(directory));
         List<List<ConfigDraft>> releases = batches(source.read());
         warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
+        warnAboutFiles("skipped, because git ignores it", source.ignored(), "a file that git tracks, or a secret");
         warnAboutFiles("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
         if (releases.isEmpty()) {
             throw new IllegalArgumentException(
@@ -91,6 +92,7 @@ final class ConfigImport extends CallCommand {
             ConfigPublishResponse response = publish(client, drafts, true);
             tried.addAll(response.getOutcomesList());
             drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
+            drafts.forEach(draft -> ContentWarnings.unreadableBySpring(context, draft));
             if (dryRun) {
                 ContentWarnings.emptied(context, namespace(), drafts, response.getOutcomesList(), true);
             }

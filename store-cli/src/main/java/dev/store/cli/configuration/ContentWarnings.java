@@ -20,6 +20,8 @@ final class ContentWarnings {
     /** An {@code export} prefix, a quoted value, a trailing comment or trailing blanks. */
     private static final Pattern ENV_SYNTAX = Pattern.compile("^export |^[^=]*= *[\"']|[ \t]#|[ \t]$");
 
+    private static final Pattern PROPERTY_FILE = Pattern.compile(".*\\.(ya?ml|properties)");
+
     private ContentWarnings() {}
 
     /** Warns about each draft without values that replaced an earlier version, or would do so in a dry run. */
@@ -75,6 +77,25 @@ final class ContentWarnings {
                     ConfigText.name(draft.getKey()) + " looks like a .env file but is read as Java properties: quotes,"
                             + " trailing comments and trailing blanks stay in the values, and `export` becomes a key;"
                             + " remove them, or publish the file with --type dotenv");
+        }
+    }
+
+    /** Warns of content from a Config Server or from Nacos that the Spring endpoint cannot serve as properties. */
+    static void unreadableBySpring(Context context, ConfigDraft draft) {
+        String entry = ConfigText.name(draft.getKey());
+        if (text(draft).contains("{cipher}")
+                && valueLines(draft).stream().anyMatch(line -> line.contains("{cipher}"))) {
+            warn(
+                    context,
+                    entry + " has {cipher} values, which Store does not decrypt; give the application its"
+                            + " encrypt.key, or publish the decrypted values as a secret");
+        }
+        if (draft.getType() == ConfigType.CONFIG_TYPE_TEXT
+                && PROPERTY_FILE.matcher(entry).matches()) {
+            warn(
+                    context,
+                    entry + " has the type text, so it is not validated and has no keys for Spring or"
+                            + " placeholders; state its type in " + ConfigManifest.NAME);
         }
     }
 

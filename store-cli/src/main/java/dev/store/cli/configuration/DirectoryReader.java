@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,15 +27,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the set of entries and schemas that a directory or an archive describes. */
 final class DirectoryReader {
-    private static final Set<String> METADATA = Set.of(ConfigManifest.NAME, NacosMetadata.FILE, NacosMetadata.OLD_FILE);
+    static final Set<String> METADATA = Set.of(ConfigManifest.NAME, NacosMetadata.FILE, NacosMetadata.OLD_FILE);
     private static final Pattern SCHEMA_FILE = Pattern.compile(Pattern.quote(FileTree.SCHEMAS) + "/(.+)\\.json");
 
     private final FileTree tree;
     private final ManifestDeclarations manifest;
     private final Map<String, NacosMetadata.Item> nacos;
     private final ConfigSet set = new ConfigSet();
+    private final Map<String, String> ignoredSchemas = new TreeMap<>();
+    private final List<String> namedSecrets;
 
-    DirectoryReader(FileTree tree) throws IOException {
+    /** @param namedSecrets the entries that are secret although the source does not say so */
+    DirectoryReader(FileTree tree, List<String> namedSecrets) throws IOException {
+        this.namedSecrets = namedSecrets;
         this.tree = tree;
         this.manifest = ManifestDeclarations.read(tree);
         this.nacos = NacosMetadata.read(tree);
@@ -64,6 +69,11 @@ final class DirectoryReader {
         }
         noteMissingFiles();
         return set;
+    }
+
+    /** Returns the files that git ignores, by the name of their schema. */
+    Map<String, String> ignoredSchemas() {
+        return ignoredSchemas;
     }
 
     private void noteMissingFiles() {
@@ -102,21 +112,30 @@ final class DirectoryReader {
                 .build();
         requireName(key);
         ConfigDraft.Builder draft = metadata(placement.files()).setKey(key);
-        List<ByteString> contents = new ArrayList<>();
+        List<String> admitted = new ArrayList<>();
         for (String path : placement.files()) {
+            if (tree.admit(path, draft.getSecret() || namedSecrets.contains(ConfigText.name(key)))) {
+                admitted.add(path);
+            }
+        }
+        if (admitted.isEmpty()) {
+            keep(draft);
+            return;
+        }
+        List<ByteString> contents = new ArrayList<>();
+        for (String path : admitted) {
             ByteString bytes = tree.head(path, Limits.CONFIG_CONTENT_BYTES);
             if (FileTree.isBinary(bytes) && !manifest.entries().containsKey(path)) {
                 if (draft.getType() != ConfigType.CONFIG_TYPE_TEXT) {
                     throw FileTree.invalid(path, "has a NUL (expected: UTF-8, or UTF-16 with a byte-order mark)");
                 }
                 tree.skip(path, "a binary file");
-                // It still counts as present, so that --prune keeps its entry.
-                set.entries.putIfAbsent(ConfigText.name(key), ConfigSet.Entry.withoutContent(draft.build()));
+                keep(draft);
                 return;
             }
             contents.add(FileTree.text(path, bytes, Limits.CONFIG_CONTENT_BYTES));
         }
-        String files = String.join(" and ", placement.files());
+        String files = String.join(" and ", admitted);
         ByteString content = contents.size() == 1 ? contents.get(0) : SpringRepository.join(key.getName(), contents);
         draft.setContent(FileTree.text(files, content, Limits.CONFIG_CONTENT_BYTES));
         ConfigSet.Entry other = set.entries.put(ConfigText.name(key), ConfigSet.Entry.of(draft.build(), files));
@@ -126,6 +145,11 @@ final class DirectoryReader {
                     "would be " + ConfigText.name(key) + ", like " + other.file()
                             + " (expected: one file for each entry)");
         }
+    }
+
+    /** A skipped file still counts as present, so that --prune keeps its entry. */
+    private void keep(ConfigDraft.Builder draft) {
+        set.entries.putIfAbsent(ConfigText.name(draft.getKey()), ConfigSet.Entry.withoutContent(draft.build()));
     }
 
     /** The type of a file that the manifest gives none is only a guess, so an existing entry keeps its own. */
@@ -140,6 +164,10 @@ final class DirectoryReader {
                         .setKeepLabels(true)
                         .setKeepDescription(true));
         String path = files.get(0);
+        if (NacosMetadata.isEncrypted(
+                path, tree.paths()::contains, manifest.entries().containsKey(path))) {
+            draft.setSecret(true);
+        }
         NacosMetadata.Item item = nacos.getOrDefault(path, new NacosMetadata.Item("", "", "", ""));
         if (draft.getKeepType() && !ConfigTypes.isTextType(draft.getGuessedType())) {
             String file = path.substring(path.lastIndexOf('/') + 1);
@@ -171,6 +199,10 @@ final class DirectoryReader {
                 || !Placement.isName(schema.getGroup())
                 || !(schema.getName().isEmpty() || Placement.isName(schema.getName()))) {
             tree.skip(path, "not a schema (expected: GROUP.json or GROUP/NAME.json)");
+            return;
+        }
+        if (!tree.admit(path, false)) {
+            ignoredSchemas.put(ConfigSet.name(schema), path);
             return;
         }
         ByteString content = tree.text(path, Limits.CONFIG_SCHEMA_BYTES);

@@ -12,6 +12,9 @@ import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.layouts.FileTree;
+import dev.store.cli.layouts.NacosMetadata;
+import dev.store.cli.layouts.SecretFiles;
+import dev.store.cli.layouts.WorkingTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,6 +36,7 @@ final class ExportDirectory {
     private final Set<String> files = new HashSet<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
+    private final List<String> ignored = new ArrayList<>();
     /** The manifest entries of the export that is being overwritten. */
     private List<JsonObject> earlier = List.of();
 
@@ -159,17 +163,30 @@ final class ExportDirectory {
         Map<String, ConfigDraft> known = manifest.drafts();
         boolean described = manifest.exists();
         List<ConfigDraft> drafts = new ArrayList<>();
+        WorkingTree git = new WorkingTree(directory);
+        SecretFiles secrets = new SecretFiles();
         for (Path file : entryFiles()) {
             String group = directory.relativize(file).getName(0).toString();
             String relative = group + "/" + file.getFileName();
             ConfigDraft draft = known.remove(relative);
+            boolean secret = (draft != null && draft.getSecret())
+                    || NacosMetadata.isEncrypted(
+                            relative, name -> Files.exists(directory.resolve(name)), draft != null);
+            if (!secret && git.ignores(relative)) {
+                ignored.add(relative);
+                continue;
+            }
+            secrets.add(file, secret);
             if (draft == null) {
                 draft = draftWithoutManifest(group, file.getFileName().toString());
                 if (described) {
                     added.add(relative);
                 }
             }
-            drafts.add(draft.toBuilder().setContent(content(file)).build());
+            drafts.add(draft.toBuilder()
+                    .setSecret(secret)
+                    .setContent(content(file))
+                    .build());
         }
         if (!known.isEmpty()) {
             throw new IllegalArgumentException(ConfigManifest.NAME + ": lists "
@@ -181,6 +198,11 @@ final class ExportDirectory {
     /** Returns the files that {@link #read} skipped because they are not at GROUP/NAME. */
     List<String> skipped() {
         return skipped;
+    }
+
+    /** Returns the files that {@link #read} skipped because git ignores them. */
+    List<String> ignored() {
+        return ignored;
     }
 
     /** Returns the files that {@link #read} accepted as entries although the manifest does not list them. */

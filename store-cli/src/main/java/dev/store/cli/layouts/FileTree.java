@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -42,6 +43,8 @@ public final class FileTree implements Closeable {
     private static final Pattern ROOT_MARKER =
             Pattern.compile("[^/]+/(manifest\\.json|\\.metadata\\.yml|\\.meta\\.yml|\\.schemas/.*|\\.git/.*)");
 
+    private static final Pattern SUBMODULE_PATH = Pattern.compile("(?m)^[ \\t]*path *= *\"?([^\"\\r\\n]+)");
+
     private interface Content {
         InputStream open() throws IOException;
     }
@@ -52,10 +55,17 @@ public final class FileTree implements Closeable {
     private final NavigableMap<String, String> skipped = new TreeMap<>();
     private final List<String> unfollowedLinks = new ArrayList<>();
     private final Set<String> used = new HashSet<>();
+    private final SecretFiles secrets = new SecretFiles();
+
+    /** Null for an archive. */
+    private final @Nullable WorkingTree git;
+
+    private boolean linksDirectories;
     private int visited;
     private long bytesRead;
 
-    private FileTree(Path source, @Nullable ZipFile archive) {
+    private FileTree(Path source, @Nullable ZipFile archive) throws IOException {
+        this.git = archive == null ? new WorkingTree(source) : null;
         this.source = source;
         this.archive = archive;
     }
@@ -116,6 +126,7 @@ public final class FileTree implements Closeable {
             skip(path, "a symbolic link that is broken, loops, or leaves the directory");
             unfollowedLinks.add(path);
         } else if (Files.isDirectory(real)) {
+            linksDirectories |= !real.equals(child);
             walk(Stream.concat(chain.stream(), Stream.of(real)).toList(), path + "/");
         } else if (Files.isRegularFile(real)) {
             files.put(path, () -> Files.newInputStream(real));
@@ -143,6 +154,12 @@ public final class FileTree implements Closeable {
                 throw invalid(path, "is in the archive twice (expected: once)");
             }
         });
+        if (entries.keySet().stream().anyMatch(path -> ("/" + path + "/").contains("/.git/"))
+                && entries.keySet().stream().anyMatch(path -> ("/" + path).endsWith("/.gitignore"))) {
+            throw invalid(
+                    source.toString(),
+                    "holds a checkout, whose ignored files may be secrets (expected: the directory, or the output of `git archive`)");
+        }
         int root = wrapperLength(entries.keySet());
         entries.forEach((name, entry) -> {
             String path = name.substring(root);
@@ -261,14 +278,44 @@ public final class FileTree implements Closeable {
         return unfollowedLinks;
     }
 
-    /** Describes the git commit of the files that were read, or returns null if they are not in a repository. */
-    public @Nullable String gitCommit() {
-        return archive == null ? GitCommit.describe(source, used) : null;
+    /** Whether a link gives the files of a directory a second path. */
+    public boolean linksDirectories() {
+        return linksDirectories;
     }
 
-    /** Returns the files that git ignores. The set is empty if git tracks none, as in a generated directory. */
-    public Set<String> ignoredByGit() {
-        return archive == null ? GitCommit.ignored(source) : Set.of();
+    /** Describes the git commit of the files that were read, or returns null if they are not in a repository. */
+    public @Nullable String gitCommit(boolean complete) {
+        return git == null ? null : git.describe(used, complete);
+    }
+
+    /** Returns whether a file may become a secret, or plain text. If it may not, it is marked as skipped. */
+    public boolean admit(String path, boolean secret) throws IOException {
+        if (git == null) {
+            return true;
+        }
+        if (!secret && git.ignores(path)) {
+            skip(path, WorkingTree.IGNORED);
+            return false;
+        }
+        secrets.add(source.resolve(path), secret);
+        return true;
+    }
+
+    /** Returns the files and submodules that git has, but this tree lacks. Call it after the files were read. */
+    public Set<String> missing() throws IOException {
+        Set<String> missing = git == null ? new TreeSet<>() : git.missing();
+        if (files.containsKey(".gitmodules") && (git == null || !Files.exists(source.resolve(".git")))) {
+            // `git archive` leaves submodules out.
+            SUBMODULE_PATH
+                    .matcher(head(".gitmodules", 1 << 20).toStringUtf8())
+                    .results()
+                    .map(match -> match.group(1).strip())
+                    .filter(path -> hiddenDirectory(path + "/") == null)
+                    .filter(path -> !Objects.requireNonNullElse(files.ceilingKey(path + "/"), "")
+                            .startsWith(path + "/"))
+                    .forEach(missing::add);
+        }
+        return missing;
     }
 
     @Override

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -25,12 +27,28 @@ public final class NacosMetadata {
     public static final String FILE = ".metadata.yml";
     public static final String OLD_FILE = ".meta.yml";
 
+    private static final Pattern ENCRYPTED =
+            Pattern.compile("(.*/)?(DEFAULT_GROUP/cipher|cipher-(?i:aes|kms|sm4))-[^/]+");
     private static final int MAX_BYTES = 16 << 20;
 
     /** The metadata of one file. A value that Nacos does not have is empty. */
     public record Item(String type, String description, String application, String tags) {}
 
     private NacosMetadata() {}
+
+    /**
+     * Whether a file is an entry that Nacos keeps encrypted, and exports decrypted. An old export may have no metadata. The name
+     * must then be unmistakable, unlike {@code tls/cipher-suites.yaml}.
+     *
+     * @param exists whether the source has a file with a given path
+     * @param declared whether Store's manifest lists the file
+     */
+    public static boolean isEncrypted(String path, Predicate<String> exists, boolean declared) {
+        return path.startsWith("cipher-", path.lastIndexOf('/') + 1)
+                && (exists.test(FILE)
+                        || exists.test(OLD_FILE)
+                        || (!declared && ENCRYPTED.matcher(path).matches()));
+    }
 
     /** Returns the items by the path of their file. The map is empty for a tree that is no Nacos export. */
     public static Map<String, Item> read(FileTree tree) throws IOException {

@@ -49,7 +49,7 @@ class DirectoryReaderTest {
         write("pay/a.yaml", "\uFEFFa: 1\r\n", "pay/eu/b.json", "{}", "store.traffic/api.v1.yaml", "service: api.v1");
         write(".schemas/pay.json", "{}", ".schemas/pay/eu/b.json.json", "{}", ".schemas/notes", "");
         write(
-                ".git/config",
+                "sub/.git/config",
                 "",
                 ".github/ci.yml",
                 "",
@@ -114,10 +114,10 @@ class DirectoryReaderTest {
 
     @Test
     void linksAreFollowedOnlyWithinTheDirectory() throws IOException {
-        write("private", "x", "dir/.git/config", "x", "dir/..data/pay/a", "1");
+        write("private", "x", "dir/sub/.git/config", "x", "dir/..data/pay/a", "1");
         Files.createSymbolicLink(root.resolve("dir/pay"), Path.of("..data/pay"));
         Files.createSymbolicLink(root.resolve("dir/pay/out"), root.resolve("private"));
-        Files.createSymbolicLink(root.resolve("dir/pay/git"), root.resolve("dir/.git/config"));
+        Files.createSymbolicLink(root.resolve("dir/pay/git"), root.resolve("dir/sub/.git/config"));
         Files.createSymbolicLink(root.resolve("dir/pay/loop"), root.resolve("dir"));
         Files.createSymbolicLink(root.resolve("dir/pay/broken"), Path.of("nothing"));
 
@@ -191,7 +191,7 @@ class DirectoryReaderTest {
 
     private ConfigSet read(Path source) throws IOException {
         try (FileTree tree = FileTree.open(source)) {
-            ConfigSet set = new DirectoryReader(tree)
+            ConfigSet set = new DirectoryReader(tree, List.of())
                     .read(SpringRepository.isRecognized(tree.paths()) ? new SpringRepository(List.of()) : null);
             skipped.clear();
             skipped.putAll(tree.skipped());

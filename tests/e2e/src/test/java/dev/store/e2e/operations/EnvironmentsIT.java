@@ -227,6 +227,28 @@ class EnvironmentsIT {
     }
 
     @Test
+    void secretsThatTheSourceMarksAreHiddenAndRotated() throws IOException {
+        write(".metadata.yml", "metadata: [{group: pay, dataId: shop.yaml, type: text}]");
+        write("pay/shop.yaml", "a: 1");
+        write("pay/cipher-db", "hush-1");
+        store.succeed("config import " + directory + " -n " + production);
+        assertThat(store.succeed("config get pay/cipher-db -o json -n " + production))
+                .contains("\"secret\":true");
+        write("manifest.json", "{\"entries\": [{\"file\": \"pay/key\", \"secret\": true}]}");
+        write("pay/key", "hush-1");
+        assertThat(apply("--yes", 0)).contains("shop.yaml has the type text").doesNotContain("hush");
+        apply("--dry-run", 0);
+
+        write("pay/key", "hush-2");
+        apply("--dry-run --entry pay/shop.yaml", 0);
+        apply("--dry-run", 8);
+        assertThat(apply("--yes", 0)).doesNotContain("hush");
+        assertThat(inStaging("get pay/key")).contains("hush-2");
+        Files.createSymbolicLink(directory.resolve("pay/alias"), Path.of("key"));
+        assertThat(apply("--yes", 2)).contains("the same file as the secret");
+    }
+
+    @Test
     void aChangeWhileTheUserReadsThePlanIsNotOverwritten() throws Exception {
         write("pay/a", "planned");
         String id = apply("--dry-run", 8).replaceAll("(?s).*plan (\\w+):.*", "$1");

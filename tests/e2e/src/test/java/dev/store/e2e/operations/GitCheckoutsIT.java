@@ -1,0 +1,116 @@
+package dev.store.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.e2e.released.InProcessCommand;
+import dev.store.harness.Cluster;
+import dev.store.harness.SharedCluster;
+import dev.store.harness.Shell;
+import dev.store.harness.StoreCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how {@code config apply} and {@code import} treat ignored files and incomplete checkouts, with the real git. */
+@ExtendWith(SharedCluster.class)
+class GitCheckoutsIT {
+    private final String namespace = "git-" + UUID.randomUUID();
+    private InProcessCommand store;
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void connect(Cluster cluster, @TempDir Path home) {
+        store = new InProcessCommand(home, Map.of("STORE_ENDPOINTS", cluster.endpoints(), "STORE_TIMEOUT", "60s"));
+    }
+
+    /** Runs a script in the directory. Its function {@code commit} commits everything, in a new repository if necessary. */
+    private void script(String script) {
+        Shell.run(
+                "sh",
+                "-ec",
+                "commit() { git init -q; git add .; git -c user.name=t -c user.email=t@example.org commit -qm c; }; cd "
+                        + directory + "; " + script);
+    }
+
+    @Test
+    void ignoredFilesStayOutThroughSubmodulesAndLinksAndIfGitFails() throws IOException {
+        write("pay/a", "1");
+        write("pay/.gitignore", "db");
+        write("pay/db", "decrypted");
+        write("web/local", "decrypted");
+        write(".schemas/local.json", "{\"title\": \"decrypted\"}");
+        write(".gitignore", "local*");
+        script("(cd pay; commit); ln -s local web/alias; git init -q");
+        assertThat(apply("--dry-run", 8)).doesNotContain("decrypted");
+        script("commit");
+
+        assertThat(apply("--yes", 0)).contains("1 to create").doesNotContain("decrypted", "dirty");
+        config("import " + directory);
+        assertThat(config("list")).doesNotContain("db", "local", "alias");
+
+        script("chown -R 1234 .");
+        assertThat(apply("--yes --commit c", 6)).contains("safe.directory").doesNotContain("decrypted");
+        run("config import " + directory + " -n " + namespace, 6);
+    }
+
+    @Test
+    void anIgnoredFileIsNotMergedIntoASpringEntryButAGeneratedDirectoryIsRead() throws IOException {
+        write("application.yml", "a: '{cipher}00'");
+        write("shop.yml", "b: 1");
+        write("shop/application.yml", "c: decrypted");
+        write("build/pay/a.yml", "d: generated");
+        write(".gitignore", "shop/\nbuild/");
+        script("commit");
+
+        assertThat(apply("--yes", 0)).contains("+b: 1", "has {cipher} values").doesNotContain("c: decrypted");
+        assertThat(config("apply --yes " + directory.resolve("build"))).contains("+d: generated");
+    }
+
+    @Test
+    void anIncompleteCheckoutIsNotPruned() throws IOException {
+        write("repo/pay/a", "1");
+        write("repo/web/a", "1");
+        write("repo/web/b", "1");
+        write("repo/.gitmodules", "[submodule \"pay\"]\n\tpath = pay\n\turl = ./pay\n");
+        script(
+                "cd repo; (cd pay; commit; echo 2 >b; commit); commit; git archive -o ../archive.zip HEAD; cd ..;"
+                        + " git clone -q repo clone; for c in sparse stale deleted; do cp -a repo $c; done; rm deleted/pay/b;"
+                        + " git -C sparse reset -q --hard; git -C sparse sparse-checkout set none; git -C stale/pay checkout -q HEAD~");
+        String prune = "config apply --prune --yes -n " + namespace + " " + directory + "/";
+        run(prune + "repo", 0);
+
+        for (String source : List.of("clone", "sparse", "stale", "deleted", "archive.zip")) {
+            assertThat(run(prune + source, 2)).contains("not checked out");
+        }
+        script("cd clone; rm web/b; commit");
+        assertThat(run(prune + "clone --group web", 0)).contains("1 to delete", "dirty");
+    }
+
+    private String apply(String options, int exitCode) {
+        return run("config apply " + directory + " -n " + namespace + " " + options, exitCode);
+    }
+
+    private String config(String command) {
+        return store.succeed("config " + command + " -n " + namespace);
+    }
+
+    private String run(String line, int exitCode) {
+        StoreCommand.Result result = store.run(line);
+        assertThat(result.exitCode()).as("%s: %s", line, result.output()).isEqualTo(exitCode);
+        return result.output();
+    }
+
+    private void write(String path, String content) throws IOException {
+        Files.createDirectories(directory.resolve(path).getParent());
+        Files.writeString(directory.resolve(path), content);
+    }
+}
