@@ -1943,6 +1943,7 @@ class ConfigGray(google.protobuf.message.Message):
     STARTED_AT_MS_FIELD_NUMBER: builtins.int
     AUTO_ABORT_FIELD_NUMBER: builtins.int
     REJECTED_BY_FIELD_NUMBER: builtins.int
+    REJECTIONS_FROM_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
@@ -1958,7 +1959,12 @@ class ConfigGray(google.protobuf.message.Message):
     """The release is aborted once this many instances have rejected its version; 0 means never."""
     @property
     def rejected_by(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """With `auto_abort`: the instances that have rejected the version, by id, or by address if they have no id."""
+        """The instances that have rejected the version, by id, or by address if they have no id. Without `auto_abort`, only
+        the first ones are recorded.
+        """
+    @property
+    def rejections_from(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Only the rejections of these principals are recorded; empty means all."""
     def __init__(
         self,
         *,
@@ -1971,9 +1977,10 @@ class ConfigGray(google.protobuf.message.Message):
         started_at_ms: builtins.int = ...,
         auto_abort: builtins.int = ...,
         rejected_by: collections.abc.Iterable[builtins.str] | None = ...,
+        rejections_from: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["key", b"key", "rule", b"rule"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rejections_from", b"rejections_from", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]) -> None: ...
 
 global___ConfigGray = ConfigGray
 
@@ -1990,6 +1997,7 @@ class ConfigStartGrayRequest(google.protobuf.message.Message):
     COMMENT_FIELD_NUMBER: builtins.int
     EXPECTED_GRAY_VERSION_FIELD_NUMBER: builtins.int
     AUTO_ABORT_FIELD_NUMBER: builtins.int
+    REJECTIONS_FROM_FIELD_NUMBER: builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: builtins.int
     namespace: builtins.str
@@ -2016,6 +2024,11 @@ class ConfigStartGrayRequest(google.protobuf.message.Message):
     """Aborts the release once this many of the selected instances have rejected the version, 1 to 100; 0 means never.
     Needs a draft. If absent, an active canary release keeps its setting.
     """
+    @property
+    def rejections_from(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
+        empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
+        """
     keep_protection: builtins.bool
     """As in ConfigPublishRequest."""
     override_reason: builtins.str
@@ -2032,11 +2045,12 @@ class ConfigStartGrayRequest(google.protobuf.message.Message):
         comment: builtins.str = ...,
         expected_gray_version: builtins.int | None = ...,
         auto_abort: builtins.int | None = ...,
+        rejections_from: collections.abc.Iterable[builtins.str] | None = ...,
         keep_protection: builtins.bool = ...,
         override_reason: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "auto_abort", b"auto_abort", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "key", b"key", "operation", b"operation", "rule", b"rule"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rule", b"rule"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rejections_from", b"rejections_from", "rule", b"rule"]) -> None: ...
     @typing.overload
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_auto_abort", b"_auto_abort"]) -> typing_extensions.Literal["auto_abort"] | None: ...
     @typing.overload
@@ -2205,6 +2219,7 @@ class ConfigReceiptsResponse(google.protobuf.message.Message):
     RECEIPTS_FIELD_NUMBER: builtins.int
     SILENT_MEMBERS_FIELD_NUMBER: builtins.int
     GRAY_VERSION_FIELD_NUMBER: builtins.int
+    REJECTED_BY_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
@@ -2215,6 +2230,9 @@ class ConfigReceiptsResponse(google.protobuf.message.Message):
         """Names of members that did not respond. Their subscribers are missing from the list."""
     gray_version: builtins.int
     """Number of the canary version; 0 if no canary release is active."""
+    @property
+    def rejected_by(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """As in ConfigGray. These instances need not be connected."""
     def __init__(
         self,
         *,
@@ -2222,9 +2240,10 @@ class ConfigReceiptsResponse(google.protobuf.message.Message):
         receipts: collections.abc.Iterable[global___ConfigReceipt] | None = ...,
         silent_members: collections.abc.Iterable[builtins.str] | None = ...,
         gray_version: builtins.int = ...,
+        rejected_by: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["gray_version", b"gray_version", "header", b"header", "receipts", b"receipts", "silent_members", b"silent_members"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["gray_version", b"gray_version", "header", b"header", "receipts", b"receipts", "rejected_by", b"rejected_by", "silent_members", b"silent_members"]) -> None: ...
 
 global___ConfigReceiptsResponse = ConfigReceiptsResponse
 

@@ -61,6 +61,8 @@ final class ConfigGrayList extends CallCommand {
     private static void autoAbort(Json json, ConfigGray gray) {
         json.field("auto_abort", gray.getAutoAbort()).array("rejected_by");
         gray.getRejectedByList().forEach(json::element);
+        json.endArray().array("rejections_from");
+        gray.getRejectionsFromList().forEach(json::element);
         json.endArray();
     }
 

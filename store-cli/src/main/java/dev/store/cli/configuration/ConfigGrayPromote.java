@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         header = "Promote the canary version to all instances.",
         description = {
             "With --wait, the command first waits until all selected instances run the canary version."
-                    + " If they do not, nothing is promoted and the exit code is 3.",
+                    + " If they do not, if there is none, or if one has rejected it, nothing"
+                    + " is promoted and the exit code is 3.",
             "After promoting, it waits until all subscribers run the version. If they do not, the exit" + " code is 1.",
             "A member that does not respond for 10 s is ignored, because its subscribers have moved to"
                     + " other members."
@@ -52,7 +53,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         long millis = wait == null ? 0 : Durations.parseMillis("--wait", wait);
         long deadline = System.nanoTime() + millis * 1_000_000;
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
-        String late = millis > 0 ? rolloutStatus.await(deadline, true) : "";
+        String late = wait != null ? rolloutStatus.await(deadline, true) : "";
         if (!late.isEmpty()) {
             throw new LocalFailure(
                     ErrorCode.DEADLINE_EXCEEDED.name(),
@@ -62,13 +63,6 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                     ExitCode.UNAVAILABLE);
         }
         long tested = rolloutStatus.awaited().getGrayVersion();
-        if (tested != 0
-                && rolloutStatus.awaited().getReceiptsList().stream()
-                        .noneMatch(receipt -> receipt.getRunningVersion() == tested)) {
-            context.err()
-                    .println(
-                            "store: warning: no subscriber runs version " + tested + ", so --wait has checked nothing");
-        }
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, false)));
         }

@@ -8,6 +8,8 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,13 +56,22 @@ final class ConfigGrayStart extends ConfigGrayChange {
     @Nullable
     Integer autoAbortAfter;
 
+    @Option(
+            names = "--rejections-from",
+            paramLabel = "PRINCIPAL",
+            order = 22,
+            description = "Count only the rejections of this user or token:NAME; may be repeated."
+                    + " Default: the setting of the active canary release, else every reader.")
+    List<String> rejectionsFrom = new ArrayList<>();
+
     ConfigGrayStart(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        ConfigStartGrayRequest.Builder request = startRequest(rule).setOverrideReason(review.overrideReason());
+        ConfigStartGrayRequest.Builder request =
+                startRequest(rule).addAllRejectionsFrom(rejectionsFrom).setOverrideReason(review.overrideReason());
         if (autoAbort || autoAbortAfter != null) {
             request.setAutoAbort(autoAbortAfter == null ? 1 : autoAbortAfter);
         }

@@ -50,12 +50,19 @@ final class ConfigReceipts extends CallCommand {
         listing.print("no subscribers", document -> {
             document.array("silent_members");
             response.getSilentMembersList().forEach(document::element);
+            document.endArray().array("rejected_by");
+            response.getRejectedByList().forEach(document::element);
             document.endArray();
         });
         if (response.getSilentMembersCount() > 0 && !json()) {
             context.err().println("store: no response from " + String.join(", ", response.getSilentMembersList()));
         }
-        return RolloutStatus.behind(response, false).isEmpty() && response.getSilentMembersCount() == 0
+        if (response.getRejectedByCount() > 0 && !json()) {
+            context.err().println("store: " + RolloutStatus.rejected(response));
+        }
+        return response.getRejectedByCount() == 0
+                        && RolloutStatus.behind(response, false).isEmpty()
+                        && response.getSilentMembersCount() == 0
                 ? ExitCode.OK
                 : ExitCode.NO;
     }

@@ -59,7 +59,9 @@ final class RolloutStatus {
             // A deleted entry has no target version, but a subscriber can reject the deletion.
             boolean lags = receipt.getMeantVersion() == 0
                     ? !receipt.getFailure().isEmpty()
-                    : receipt.getMeantVersion() != receipt.getRunningVersion();
+                    : receipt.getMeantVersion() != receipt.getRunningVersion()
+                            || (receipt.getMeantVersion() == response.getGrayVersion()
+                                    && !receipt.getFailure().isEmpty());
             if (counts && lags) {
                 behind.add(receipt.getInstance().getId());
             }
@@ -69,7 +71,7 @@ final class RolloutStatus {
 
     /**
      * Waits until no subscriber is behind and returns an empty string. At the deadline, returns a message that lists
-     * the lagging subscribers and unresponsive members.
+     * the lagging subscribers and unresponsive members. A canary version also needs a subscriber, and no recorded rejection.
      */
     String await(long deadline, boolean canaryOnly) {
         long allResponded = System.nanoTime();
@@ -78,15 +80,25 @@ final class RolloutStatus {
             ConfigReceiptsResponse response = withEarlierRejections(fetch());
             awaited = response;
             List<String> behind = behind(response, canaryOnly);
+            if (canaryOnly && response.getRejectedByCount() > 0) {
+                return rejected(response);
+            }
+            boolean untested = canaryOnly
+                    && response.getGrayVersion() != 0
+                    && response.getReceiptsList().stream()
+                            .noneMatch(receipt -> receipt.getMeantVersion() == response.getGrayVersion());
             long fetch = System.nanoTime();
             if (response.getSilentMembersCount() == 0) {
                 allResponded = fetch;
             }
-            if (behind.isEmpty() && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace)) {
+            if (!untested
+                    && behind.isEmpty()
+                    && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace)) {
                 return "";
             }
             if (fetch - deadline >= 0) {
-                return "behind: " + behind + ", unresponsive members: " + response.getSilentMembersList()
+                return (untested ? "no subscriber runs version " + response.getGrayVersion() : "behind: " + behind)
+                        + ", unresponsive members: " + response.getSilentMembersList()
                         + " (expected: all subscribers run their target version before the timeout)"
                         + rejection(response, behind);
             }
@@ -94,7 +106,7 @@ final class RolloutStatus {
         }
     }
 
-    /** Adds the subscribers that rejected the canary version and then disconnected, so that their rejection still counts. */
+    /** Adds the subscribers that rejected the canary version and then disconnected. Older members do not record that. */
     private ConfigReceiptsResponse withEarlierRejections(ConfigReceiptsResponse response) {
         rejections
                 .values()
@@ -116,6 +128,13 @@ final class RolloutStatus {
     /** The status with which {@link #await} last returned. */
     ConfigReceiptsResponse awaited() {
         return awaited;
+    }
+
+    /** Describes the recorded rejections of the canary version. */
+    static String rejected(ConfigReceiptsResponse response) {
+        return "version " + response.getGrayVersion() + " was rejected by "
+                + Text.escapeControls(String.join(", ", response.getRejectedByList()))
+                + rejection(response, response.getRejectedByList());
     }
 
     private static String rejection(ConfigReceiptsResponse response, List<String> behind) {

@@ -16,7 +16,7 @@ enum DoctorCheck {
             "^(certificate of|tls\\.|NOT ENCRYPTED|proxies keep)",
             "Set up or renew the certificates as in docs/operations/tls.md."),
     ACCESS(
-            "^(OPEN:|the keys of identity provider)",
+            "^(OPEN:|every reader can abort|the keys of identity provider)",
             "Correct the access configuration as in docs/operations/security.md."),
     BACKUPS("^backup:", "Correct the cause, and then run `store backup verify`."),
     MEMORY("^memory for", "Raise the heap on all members, or delete data that is no longer needed."),

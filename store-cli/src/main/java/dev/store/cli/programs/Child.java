@@ -4,15 +4,22 @@ import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 
 /** One run of the command of {@code store exec}, with all processes that it starts. None of them outlives this process. */
 final class Child {
     private final ProcessTree tree;
     private final OrphanKiller killer;
+    private final Map<String, String> environment;
 
     Child(ProcessBuilder builder) throws IOException {
+        environment = Map.copyOf(builder.environment());
         tree = new ProcessTree(builder);
         killer = new OrphanKiller(tree);
+    }
+
+    Map<String, String> environment() {
+        return environment;
     }
 
     Process process() {

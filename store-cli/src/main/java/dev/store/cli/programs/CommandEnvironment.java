@@ -2,10 +2,10 @@ package dev.store.cli.programs;
 
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigVersion;
+import dev.store.api.locks.HeldLock;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The destination of {@code store exec}: starts the command, and restarts or signals it when its variables change. */
@@ -20,11 +21,15 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /**
      * What happens on a change.
      *
-     * @param trial how long a command must run to count as started; zero without {@code restart}
+     * @param check when a command counts as started; at once without {@code restart}
+     * @param lock null if restarts are not staggered
      * @param signal the name of a signal, or null
      */
     record Reaction(
-            boolean restart, Duration trial, @Nullable String signal) {}
+            boolean restart,
+            StartCheck check,
+            @Nullable RestartLock lock,
+            @Nullable String signal) {}
 
     private static final int MAX_DECLINED = 16;
 
@@ -38,8 +43,14 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** The variables that count as applied; null before the first start. */
     private @Nullable Map<String, String> running;
 
-    /** The variables that the command has ignored or failed with since its last change. A retry would only interrupt it again. */
-    private final Set<Map<String, String>> declined = new HashSet<>();
+    /** The versions of the last {@link #compute}, by entry. */
+    private Map<String, Long> versions = Map.of();
+
+    /**
+     * The versions that the command has ignored or failed with since its last change. A retry would only interrupt it again, but
+     * a new version is tried even if it has the same values.
+     */
+    private final Set<Map<String, Long>> declined = new HashSet<>();
 
     private boolean failedAtFirst;
 
@@ -69,12 +80,14 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             variables.putAll(Variables.of(entry, Reading.value(version, "").orElse(Map.of()), prefix, keepsCase));
         }
         Variables.checkTotalSize(variables);
+        versions = reading.versions().entrySet().stream()
+                .collect(Collectors.toMap(read -> read.getKey().name(), Map.Entry::getValue));
         return variables;
     }
 
     @Override
     public boolean apply(Map<String, String> variables, boolean secret) throws InterruptedException {
-        if (running == null && reaction.trial().isZero()) {
+        if (running == null && reaction.check().isImmediate()) {
             // A short command would end this process before its values are saved.
             save(variables, secret);
         }
@@ -94,11 +107,14 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     }
 
     private boolean change(Map<String, String> variables) throws InterruptedException {
-        if (declined.contains(variables)) {
+        if (declined.contains(versions)) {
             if (failure != null) {
                 throw failure;
             }
             return false;
+        }
+        if (running != null && reaction.lock() != null) {
+            return restartInTurn(variables, reaction.lock());
         }
         if (running == null || reaction.restart()) {
             return start(variables);
@@ -107,16 +123,23 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             signal(reaction.signal());
             return true;
         }
-        decline(variables);
+        decline();
         log.accept("the values have changed; the command keeps the old ones, because --restart is not set");
         return false;
     }
 
-    private void decline(Map<String, String> variables) {
+    private boolean restartInTurn(Map<String, String> variables, RestartLock lock) throws InterruptedException {
+        log.accept("waiting for a permit of " + lock.name() + " to restart the command");
+        try (HeldLock permit = lock.acquire().orElse(null)) {
+            return permit != null && start(variables);
+        }
+    }
+
+    private void decline() {
         if (declined.size() == MAX_DECLINED) {
             declined.clear();
         }
-        declined.add(variables);
+        declined.add(versions);
     }
 
     private void signal(String name) throws InterruptedException {
@@ -135,37 +158,52 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
         if (!first) {
             log.accept("the values have changed; restarting the command");
         }
-        String outcome;
+        Rejection outcome;
         try {
-            OptionalInt exit = supervisor.start(variables, reaction.trial());
-            if (exit.isEmpty()) {
+            outcome = supervisor.start(variables, reaction.check()).orElse(null);
+            if (outcome == null) {
                 return true;
             }
-            if (first && exit.getAsInt() == 0) {
+            if (first && supervisor.exitCode().equals(OptionalInt.of(0))) {
                 supervisor.end(0);
                 return false;
             }
-            outcome = "exited with code " + exit.getAsInt() + " within "
-                    + reaction.trial().toMillis() + " ms";
             if (first && !hasOtherCached(variables)) {
                 failedAtFirst = true;
-                throw new Rejection("the command " + outcome, "");
+                throw outcome;
             }
         } catch (IOException e) {
             if (first) {
                 throw cannotRun(e);
             }
-            outcome = "could not be started (" + e.getMessage() + ")";
+            outcome = new Rejection("the command could not be started (" + e.getMessage() + ")", "");
         }
-        Rejection rejection = new Rejection("the command " + outcome + "; it runs with the old values again", "");
-        decline(variables);
+        Rejection rejection = outcome.and("it runs with the old values again");
+        decline();
         failure = rejection;
         if (running != null) {
             startUnchecked(running);
+            if (reaction.lock() != null) {
+                // The next instance must not stop before this one serves again.
+                supervisor.await(reaction.check());
+            }
         } else if (!startFromCache()) {
             supervisor.end(ExitCode.FAILED);
         }
         throw rejection;
+    }
+
+    /** If the command has crashed on a canary version, rejects that version and removes it from the cache. */
+    void reportCrash(Inputs inputs) {
+        supervisor.crash().ifPresent(code -> {
+            String reason = "the command exited with code " + code;
+            if (inputs.rejectCanaries(reason)) {
+                log.accept(reason + ", which rejects its canary version");
+                if (cache != null) {
+                    cache.revert();
+                }
+            }
+        });
     }
 
     private boolean hasOtherCached(Map<String, String> variables) {
@@ -197,7 +235,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** Starts the command with values that have worked before. If it exits, so does this process. */
     private void startUnchecked(Map<String, String> variables) throws InterruptedException {
         try {
-            supervisor.start(variables, Duration.ZERO);
+            supervisor.start(variables, StartCheck.NONE);
         } catch (IOException e) {
             throw cannotRun(e);
         }

@@ -12,6 +12,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigAcknowledgeResponse;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
 import dev.store.api.v1.ConfigGrpc;
@@ -29,6 +30,9 @@ final class EntryFeed extends Feed {
 
     /** The acknowledged version; 0 if there is none. */
     private long running;
+
+    /** Whether that version arrived as a canary version. It may have been promoted since. */
+    private boolean runsCanary;
 
     /** The rejection that the rollout status shows; null if there is none. */
     private @Nullable ConfigAck rejected;
@@ -95,6 +99,10 @@ final class EntryFeed extends Feed {
 
     /** Asks the cluster which version this instance should have now. */
     CompletableFuture<Long> currentNumber() {
+        return current().thenApply(ConfigEntry::getVersion);
+    }
+
+    private CompletableFuture<ConfigEntry> current() {
         Calls calls = inputs.client().calls();
         ConfigGetRequest request = ConfigGetRequest.newBuilder()
                 .setNamespace(calls.namespace())
@@ -103,9 +111,9 @@ final class EntryFeed extends Feed {
                 .setMetadataOnly(true)
                 .build();
         return calls.repeatable(ConfigGrpc.getGetMethod(), request, ConfigGetResponse::getHeader)
-                .thenApply(response -> response.getEntry().getVersion())
+                .thenApply(ConfigGetResponse::getEntry)
                 .exceptionallyCompose(failure -> GrpcErrors.fromGrpc(failure).code() == ErrorCode.CONFIG_NOT_FOUND
-                        ? CompletableFuture.completedFuture(0L)
+                        ? CompletableFuture.completedFuture(ConfigEntry.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -130,6 +138,7 @@ final class EntryFeed extends Feed {
 
     void accept(Snapshot snapshot) {
         running = number(snapshot);
+        runsCanary = snapshot.version(name).filter(ConfigVersion::gray).isPresent();
         rejected = null;
         var unused = staged().accept(snapshot);
     }
@@ -148,14 +157,32 @@ final class EntryFeed extends Feed {
 
     /** Repeats the rejection in a call of its own, which has a response. The future never fails. */
     CompletableFuture<?> confirmRejection() {
-        if (rejected == null) {
-            return CompletableFuture.completedFuture(true);
+        return rejected == null ? CompletableFuture.completedFuture(true) : send(rejected);
+    }
+
+    /** Rejects the running version if its canary release is known to be active, and completes with whether it is. */
+    CompletableFuture<Boolean> rejectIfCanary(String reason) {
+        if (!runsCanary) {
+            return CompletableFuture.completedFuture(false);
         }
+        ConfigAck report = ConfigAck.newBuilder()
+                .setKey(key())
+                .setVersion(running)
+                .setFailure(reason)
+                .build();
+        return current()
+                .thenCompose(entry -> entry.getGray() && entry.getVersion() == report.getVersion()
+                        ? send(report)
+                        : CompletableFuture.completedFuture(false))
+                .exceptionally(outage -> false);
+    }
+
+    private CompletableFuture<Boolean> send(ConfigAck report) {
         Calls calls = inputs.client().calls();
         ConfigAcknowledgeRequest request = ConfigAcknowledgeRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setInstanceId(inputs.instance().getId())
-                .setAck(rejected)
+                .setAck(report)
                 .build();
         return calls.repeatable(ConfigGrpc.getAcknowledgeMethod(), request, ConfigAcknowledgeResponse::getHeader)
                 .handle((response, failure) -> true);

@@ -1,5 +1,6 @@
 package dev.store.cli.programs;
 
+import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigName;
 import dev.store.api.error.StoreException;
@@ -11,7 +12,6 @@ import dev.store.cli.process.UserLocale;
 import dev.store.cli.programs.CommandEnvironment.Reaction;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -102,6 +102,36 @@ public final class ExecCommand extends StreamCommand {
             description = "Let COMMAND inherit $STORE_TOKEN, $STORE_CERT and $STORE_KEY.")
     boolean passCredentials;
 
+    @Option(
+            names = "--ready",
+            paramLabel = "COMMAND",
+            order = 10,
+            description = "With --restart, a shell command that must succeed before a version counts as running.")
+    @Nullable
+    String ready;
+
+    @Option(
+            names = "--ready-timeout",
+            paramLabel = "TIME",
+            order = 11,
+            description = "Reject a version if --ready has not succeeded after this long. Default: 1m.")
+    String readyTimeout = "1m";
+
+    @Option(
+            names = "--restart-lock",
+            paramLabel = "NAME",
+            order = 12,
+            description = "With --restart, take turns with the other instances that name this semaphore.")
+    @Nullable
+    String restartLock;
+
+    @Option(
+            names = "--restart-permits",
+            paramLabel = "N",
+            order = 13,
+            description = "Number of instances that --restart-lock lets restart at a time. Default: 1.")
+    int restartPermits = 1;
+
     @Mixin
     final UpdateOptions options = new UpdateOptions();
 
@@ -119,19 +149,13 @@ public final class ExecCommand extends StreamCommand {
         Supervisor supervisor = new Supervisor(this::builder, UpdateOptions.duration("--grace", grace));
         Inputs inputs = options.inputs(client, this);
         CommandEnvironment environment =
-                new CommandEnvironment(entries, prefix, reaction(), supervisor, cache(inputs, log), log);
+                new CommandEnvironment(entries, prefix, reaction(inputs), supervisor, cache(inputs, log), log);
         Updater<Map<String, String>> updater = new Updater<>(inputs, environment, options, log);
         // A request to an unresponsive cluster must not delay a signal or the exit.
         Thread thread = new Thread(
                 () -> {
                     try (inputs) {
-                        if (start(updater, environment, inputs)) {
-                            updater.follow();
-                        } else {
-                            supervisor.end(ExitCode.FAILED);
-                        }
-                    } catch (InterruptedException e) {
-                        // The command has ended.
+                        follow(updater, environment, inputs, supervisor);
                     } catch (RuntimeException e) {
                         supervisor.fail(e);
                     }
@@ -141,11 +165,35 @@ public final class ExecCommand extends StreamCommand {
         try (Signals signals = new Signals()) {
             supervisor.forward(signals);
             thread.start();
-            return supervisor.awaitExit();
+            int code = supervisor.awaitExit(thread::interrupt);
+            if (supervisor.crash().isPresent()) {
+                // The report takes two requests.
+                thread.join(2 * inputs.timeout().toMillis());
+            }
+            return code;
         } catch (InterruptedException e) {
             return ExitCode.FAILED;
         } finally {
             thread.interrupt();
+        }
+    }
+
+    private static void follow(
+            Updater<Map<String, String>> updater,
+            CommandEnvironment environment,
+            Inputs inputs,
+            Supervisor supervisor) {
+        try {
+            if (start(updater, environment, inputs)) {
+                updater.follow();
+            } else if (supervisor.exitCode().isPresent()) {
+                supervisor.end(ExitCode.FAILED);
+            } else {
+                // The command's own exit code could be 0 after SIGTERM.
+                throw new Rejection("stopped the command, because it did not become ready", "").asFailure();
+            }
+        } catch (InterruptedException e) {
+            environment.reportCrash(inputs);
         }
     }
 
@@ -186,19 +234,33 @@ public final class ExecCommand extends StreamCommand {
         if (restart && signal != null) {
             throw new IllegalArgumentException("give either --restart or --signal");
         }
+        if (!restart && (ready != null || restartLock != null)) {
+            throw new IllegalArgumentException("--ready and --restart-lock need --restart");
+        }
+        if ((ready != null && ready.isBlank()) || (restartLock != null && restartLock.isBlank())) {
+            throw new IllegalArgumentException("--ready or --restart-lock: empty (expected: a command, or a name)");
+        }
+        if (restartPermits < 1 || restartPermits > (restartLock == null ? 1 : Limits.SEMAPHORE_PERMITS)) {
+            throw new IllegalArgumentException("--restart-permits: " + restartPermits + " (expected: 1 to "
+                    + Limits.SEMAPHORE_PERMITS + ", with --restart-lock)");
+        }
         if (cacheSecrets && cacheDirectory == null) {
             throw new IllegalArgumentException("--cache-secrets needs --cache-dir");
         }
     }
 
-    private Reaction reaction() {
+    private Reaction reaction(Inputs inputs) {
         String name = signal == null ? null : signal.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
         if (name != null && !SIGNALS.contains(name)) {
             throw new IllegalArgumentException(
                     "--signal: \"" + signal + "\" (expected: one of " + String.join(", ", SIGNALS) + ")");
         }
-        Duration trial = UpdateOptions.duration("--min-uptime", minUptime);
-        return new Reaction(restart, restart ? trial : Duration.ZERO, name);
+        StartCheck check = new StartCheck(
+                UpdateOptions.duration("--min-uptime", minUptime),
+                ready,
+                UpdateOptions.duration("--ready-timeout", readyTimeout));
+        RestartLock lock = restartLock == null ? null : new RestartLock(inputs, restartLock, restartPermits);
+        return new Reaction(restart, restart ? check : StartCheck.NONE, lock, name);
     }
 
     /** The instance id is not part of the file's name, because a container gets a new host name at each start. */

@@ -84,6 +84,14 @@ final class Inputs implements AutoCloseable {
         entries().stream().map(EntryFeed::confirmRejection).toList().forEach(CompletableFuture::join);
     }
 
+    /** Rejects the running versions that are in a canary release, and returns whether there was one. */
+    boolean rejectCanaries(String reason) {
+        return entries().stream().map(feed -> feed.rejectIfCanary(reason)).toList().stream()
+                .map(CompletableFuture::join)
+                .toList()
+                .contains(true);
+    }
+
     void closeIf(Predicate<Feed> condition) {
         List<Feed> closing = feeds.values().stream().filter(condition).toList();
         feeds.values().removeAll(closing);
@@ -92,6 +100,10 @@ final class Inputs implements AutoCloseable {
 
     void changed() {
         changes.release();
+    }
+
+    boolean hasChanged() {
+        return changes.availablePermits() > 0;
     }
 
     /** Waits for a change, and returns false if none came in time. */

@@ -11,6 +11,7 @@ final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String summary;
+    private final String details;
     private final int exitCode;
 
     Rejection(String summary, String details) {
@@ -20,6 +21,7 @@ final class Rejection extends RuntimeException {
     Rejection(String summary, String details, int exitCode) {
         super(details.isBlank() ? summary : summary + ": " + details.strip(), null, false, false);
         this.summary = summary;
+        this.details = details;
         this.exitCode = exitCode;
     }
 
@@ -33,6 +35,11 @@ final class Rejection extends RuntimeException {
         return secret && !summary.equals(text())
                 ? summary + " (a secret may be involved, so only the instance's own log has the details)"
                 : text();
+    }
+
+    /** Returns this rejection with a remark after its summary. */
+    Rejection and(String remark) {
+        return new Rejection(summary + "; " + remark, details, exitCode);
     }
 
     int exitCode() {

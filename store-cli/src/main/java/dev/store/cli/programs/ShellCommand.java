@@ -10,13 +10,14 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The command of {@code --check} or {@code --reload}. The shell gets only what the user typed, and the file's path in a variable.
+ * The command of {@code --check}, {@code --reload} or {@code --ready}. The shell gets only what the user typed, and variables.
  *
- * @param role {@code check} or {@code reload}
+ * @param role names it in messages
  */
 record ShellCommand(String role, String script, Duration timeout) {
     static final String FILE_VARIABLE = "STORE_FILE";
@@ -26,7 +27,19 @@ record ShellCommand(String role, String script, Duration timeout) {
 
     /** Runs a check, whose output becomes the details of the rejection. No process of it survives. */
     void check(Path file) throws IOException, InterruptedException {
-        ProcessTree tree = start(builder(script, file).redirectErrorStream(true));
+        check(builder(script, file));
+    }
+
+    /** Runs a check with exactly these variables. */
+    void check(Map<String, String> environment) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        check(builder);
+    }
+
+    private void check(ProcessBuilder builder) throws IOException, InterruptedException {
+        ProcessTree tree = start(builder.redirectErrorStream(true));
         CompletableFuture<String> output = new CompletableFuture<>();
         Thread reader = new Thread(() -> collect(tree.root().getInputStream(), output), "store-check-output");
         reader.setDaemon(true);

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * thread waits for the end, and signal handlers may ask for it.
  */
 final class Supervisor {
+    /** Success, and the exit codes after SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGPIPE and SIGTERM on Linux. */
+    private static final Set<Integer> ORDERLY_CODES = Set.of(0, 129, 130, 131, 138, 140, 141, 143);
+
     private final Function<Map<String, String>, ProcessBuilder> builder;
     private final Duration grace;
 
@@ -33,6 +39,10 @@ final class Supervisor {
     @GuardedBy("this")
     private @Nullable Child watched;
 
+    /** The exit code, if a failure of the watched child caused the end. */
+    @GuardedBy("this")
+    private OptionalInt crash = OptionalInt.empty();
+
     /** Whether SIGINT caused the end. */
     private volatile boolean interrupted;
 
@@ -44,10 +54,10 @@ final class Supervisor {
     /**
      * Stops the current child, if there is one, and starts another.
      *
-     * @param trial how long it must run to count as started
-     * @return its exit code if it has exited in that time. The caller must then start another child, or call {@link #end}.
+     * @return why it has failed to start. The caller must then start another child, or call {@link #end}.
      */
-    OptionalInt start(Map<String, String> variables, Duration trial) throws IOException, InterruptedException {
+    Optional<Rejection> start(Map<String, String> variables, StartCheck check)
+            throws IOException, InterruptedException {
         Child old;
         synchronized (this) {
             old = child;
@@ -64,23 +74,41 @@ final class Supervisor {
             started = new Child(builder.apply(variables));
             child = started;
         }
-        if (!trial.isZero() && started.process().waitFor(trial.toMillis(), TimeUnit.MILLISECONDS)) {
+        Optional<Rejection> failure = check.await(started);
+        if (failure.isPresent()) {
             if (ending.isDone()) {
                 throw new InterruptedException();
             }
-            return OptionalInt.of(started.process().exitValue());
+            return failure;
         }
         synchronized (this) {
             watched = started;
         }
         var unused = started.process().onExit().thenRun(() -> exited(started));
-        return OptionalInt.empty();
+        return Optional.empty();
     }
 
     private synchronized void exited(Child which) {
-        if (which.equals(watched)) {
-            end(which.process().exitValue());
+        int code = which.process().exitValue();
+        if (which.equals(watched) && ending.complete(code) && !ORDERLY_CODES.contains(code)) {
+            crash = OptionalInt.of(code);
         }
+    }
+
+    synchronized OptionalInt crash() {
+        return crash;
+    }
+
+    /** The exit code of the newest child; empty while it runs. */
+    synchronized OptionalInt exitCode() {
+        return child == null || child.process().isAlive()
+                ? OptionalInt.empty()
+                : OptionalInt.of(child.process().exitValue());
+    }
+
+    /** Waits until the current child passes or fails a check. It keeps running either way. */
+    void await(StartCheck check) throws InterruptedException {
+        var unused = check.await(Objects.requireNonNull(current()));
     }
 
     /** Sends a signal to the command itself, and not to its children. Returns whether that succeeded. */
@@ -123,12 +151,19 @@ final class Supervisor {
         }
     }
 
-    /** Waits for the end, stops all remaining processes, and returns the command's exit code. */
-    int awaitExit() throws IOException, InterruptedException {
+    /**
+     * Waits for the end, stops all remaining processes, and returns the command's exit code.
+     *
+     * @param onCrash runs first, because the remaining processes can take the whole grace period
+     */
+    int awaitExit(Runnable onCrash) throws IOException, InterruptedException {
         int code;
         Duration left = grace;
         try {
             code = ending.get();
+            if (crash().isPresent()) {
+                onCrash.run();
+            }
             Child last = current();
             if (interrupted && last != null && !interrupt(last.process())) {
                 left = Duration.ZERO;

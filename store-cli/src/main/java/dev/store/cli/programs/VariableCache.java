@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last variables with which the command ran, for a start during an outage. The Java client's cache would not do, because only
@@ -31,6 +32,9 @@ final class VariableCache {
     private final boolean keepsSecrets;
     private final Consumer<String> log;
     private boolean warnedOfSecret;
+
+    /** The variables that this process has last replaced in the file. */
+    private @Nullable Map<String, String> previous;
 
     /** @param source everything that determines the variables, so that commands can share a directory */
     VariableCache(Path directory, List<String> source, boolean keepsSecrets, Consumer<String> log) {
@@ -76,6 +80,7 @@ final class VariableCache {
         try {
             if (secret && !keepsSecrets) {
                 // Older values would start the command with a configuration that has been replaced.
+                previous = null;
                 Files.deleteIfExists(file);
                 if (!warnedOfSecret) {
                     warnedOfSecret = true;
@@ -93,12 +98,25 @@ final class VariableCache {
                 Files.delete(file);
             }
             if (!target.has(content)) {
+                previous = read().orElse(null);
                 target.deleteLeftovers();
                 target.writeCandidate(content, true);
                 target.replaceWithCandidate();
             }
         } catch (IOException e) {
             log.accept("cannot write the cache " + file + ": " + RenderedFile.describe(e));
+        }
+    }
+
+    /** Withdraws the saved variables, and restores those before them if they are known. */
+    void revert() {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            log.accept("cannot delete the cache " + file + ": " + RenderedFile.describe(e));
+        }
+        if (previous != null) {
+            write(previous, false);
         }
     }
 }

@@ -42,6 +42,7 @@ import dev.store.server.service.configuration.subscription.Subscriptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The server module for application configuration. */
@@ -103,6 +104,7 @@ public final class ConfigModule implements ServerModule {
                         view, serverContext.reads(), serverContext.threads().retentionClock()::millis),
                 serverContext.authorizer(),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG),
+                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.IMPORT),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
                 new Secrets(manager, serverContext.authorizer()));
@@ -118,7 +120,13 @@ public final class ConfigModule implements ServerModule {
         ResponseHeaders headers = serverContext.headers();
         Records records = serverContext.records();
         StoredContentCheck stored = new StoredContentCheck(context, rules);
-        serverContext.statusReporter().reportDataProblems(stored::problems, stored::isComplete);
+        serverContext
+                .statusReporter()
+                .reportDataProblems(
+                        caller -> stored.problems(caller)
+                                .thenApply(found -> Stream.concat(found.stream(), AutoAbort.problems(context, caller))
+                                        .toList()),
+                        stored::isComplete);
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
                 serverContext.replica(),
                 records,

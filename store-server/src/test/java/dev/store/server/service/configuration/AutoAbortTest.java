@@ -141,7 +141,19 @@ class AutoAbortTest {
     }
 
     @Test
+    void aReleaseThatDoesNotAbortStillRecordsARejection() {
+        start(request("x"));
+
+        reject(cluster.follower(), "a", 1);
+
+        await(history -> history.getGray().getRejectedByList().equals(List.of("a")));
+        start(request("x"));
+        assertThat(history().getGray().getRejectedByList()).isEmpty();
+    }
+
+    @Test
     void theSettingIsValidated() {
+        refused(ErrorCode.INVALID_ARGUMENT, () -> start(request("x").addRejectionsFrom("")));
         refused(ErrorCode.INVALID_ARGUMENT, () -> start(request("x").setAutoAbort(101)));
         refused(
                 ErrorCode.INVALID_ARGUMENT,

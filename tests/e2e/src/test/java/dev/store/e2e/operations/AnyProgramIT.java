@@ -9,6 +9,8 @@ import dev.store.api.configuration.GrayRule;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.discovery.Registration;
+import dev.store.api.locks.HeldLock;
+import dev.store.api.locks.LockSpec;
 import dev.store.harness.Await;
 import dev.store.harness.ChildProcesses;
 import dev.store.harness.Cluster;
@@ -286,6 +288,78 @@ class AnyProgramIT {
         exec.destroy();
         assertThat(exec.waitFor()).isEqualTo(42);
         awaitEndOfChild();
+    }
+
+    @Test
+    void aLateCrashRejectsACanaryAndLeavesTheCacheAsItWas() throws Exception {
+        Process exec = start(
+                "exec",
+                "--entry,app/main,--restart,--min-uptime,0s,--cache-dir,cache,--timeout,1m,--,sh,-c,until [ -e crash ]; do sleep 0.1; done; exit 9");
+        awaitStatus("app/main", 1, "");
+        startCanary("app/main", settings("late"));
+        awaitStatus("app/main", 2, "");
+
+        Files.createFile(directory.resolve("crash"));
+
+        assertThat(exec.waitFor()).isEqualTo(9);
+        assertThat(store.shell("cat cache/*").output()).contains("good");
+        assertThat(store.shell("bin/store config gray promote app/main --wait 1m")
+                        .output())
+                .contains("nothing was promoted; version 2 was rejected by i-1");
+        startCanary("app/main", settings("untested"));
+        assertThat(store.shell("bin/store config gray promote app/main --wait 0s")
+                        .output())
+                .contains("nothing was promoted; no subscriber runs version 3");
+    }
+
+    @Test
+    void aCrashAfterThePromotionKeepsTheCache() throws Exception {
+        startCanary("app/main", settings("promoted"));
+        Process exec = start(
+                "exec", "--entry,app/main,--cache-dir,cache,--,sh,-c,until [ -e crash ]; do sleep 0.1; done; exit 9");
+        assertThat(store.shell("bin/store config gray promote app/main --wait 2m")
+                        .exitCode())
+                .isZero();
+
+        Files.createFile(directory.resolve("crash"));
+
+        assertThat(exec.waitFor()).isEqualTo(9);
+        assertThat(store.shell("cat cache/*").output()).contains("promoted");
+    }
+
+    @Test
+    void aRestartWaitsForItsTurnAndKeepsItUntilTheCommandIsReady() throws IOException {
+        LockSpec turn = LockSpec.permit("fleet", 1).ttl(WAIT);
+        Files.createFile(directory.resolve("good"));
+        Files.createFile(directory.resolve("refuse-next"));
+        try (HeldLock other = client.locks().lock(turn).join()) {
+            start(
+                    "exec",
+                    "--entry,app/main,--restart,--min-uptime,0s,--restart-lock,fleet,--ready,test -e $MODE,--,sh,-c,[ ! -e refuse-$MODE ] && exec sh program");
+            awaitFile("log", "good one\n");
+            publish("app/main", settings("next"));
+            Await.until(WAIT, "the wait for a permit", () -> read("exec.out").contains("waiting for a permit"));
+            assertThat(read("exec.out")).doesNotContain("restarting");
+        }
+        awaitStatus("app/main", 1, "the command exited with code 1 before it was ready");
+        awaitFile("log", "good one\ngood one\n");
+
+        Files.delete(directory.resolve("refuse-next"));
+        publish("app/main", settings("next") + "\n# the same values");
+        awaitFile("log", "good one\ngood one\nnext one\n");
+        assertThat(client.locks().tryLock(turn.atMost(Duration.ZERO)).join()).isEmpty();
+        Files.createFile(directory.resolve("next"));
+        awaitStatus("app/main", 3, "");
+        client.locks().lock(turn).join().close();
+    }
+
+    @Test
+    void aCommandThatNeverBecomesReadyFails() {
+        StoreCommand.Result result = store.shell(
+                "bin/store exec --entry app/main --restart --ready false --ready-timeout 100ms -- sh program");
+
+        assertThat(result.output()).contains("not ready within 100 ms");
+        assertThat(result.exitCode()).isEqualTo(6);
     }
 
     @Test

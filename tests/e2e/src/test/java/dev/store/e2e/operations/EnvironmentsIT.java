@@ -158,6 +158,26 @@ class EnvironmentsIT {
     }
 
     @Test
+    void onlyTheNamedPrincipalsAbortACanaryRelease() {
+        String finding = "every reader can abort the canary release of pay/a";
+        inStaging("gray start pay/a 1 --percent 100 --auto-abort");
+        assertThat(store.run("doctor").output()).contains(finding);
+        inStaging("gray start pay/a 2 --percent 100 --rejections-from token:admin");
+        assertThat(store.run("doctor").output()).doesNotContain(finding);
+        StoreCommand process = new StoreCommand(Distribution.find(), directory, environment(cluster));
+        String failing = "bin/store exec --entry pay/a -n " + staging;
+
+        assertThat(process.shell(failing + " --as reader" + narrow("read") + " -- true")
+                        .output())
+                .contains("has no keys");
+        process.shell(failing + " --as owner -- true");
+
+        Await.until(
+                Duration.ofMinutes(1), "the abort", () -> inStaging("gray list").contains("no canary"));
+        assertThat(inStaging("history pay/a -o json")).contains("rejected by owner");
+    }
+
+    @Test
     void whereApprovalIsRequiredRepeatedRunsLeaveOneRequest() throws IOException {
         String writer = narrow("read,write");
         inStaging("approval require pay");

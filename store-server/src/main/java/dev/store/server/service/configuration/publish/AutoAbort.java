@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.publish;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGray;
@@ -10,10 +11,12 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.EntryState;
@@ -28,12 +31,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts a canary release once enough of its subscribers have rejected its version.
+ * Records the rejections of a canary version, and aborts a release that asks for it once there are enough.
  *
  * <p>The member that receives a rejection adds the instance to the record of the release, or aborts the release if that
  * instance completes the count. The count is thus replicated state, which outlasts connections, members and leaders. The
@@ -45,6 +49,7 @@ public final class AutoAbort {
     private static final Caller JOB = Caller.job("canary");
     private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.@-]++/");
+    private static final int MAX_LISTED = 10;
 
     private record Release(EntryName name, long version) {}
 
@@ -61,17 +66,19 @@ public final class AutoAbort {
     }
 
     /**
-     * Counts a rejection if it concerns a canary release that aborts by itself and that selects the instance.
+     * Counts a rejection if it concerns a canary release that selects the instance and accepts its principal.
      *
      * @param who the id of the instance, or its address if it has none
      */
-    public void rejected(EntryName name, long version, CanaryCandidate instance, String who, String failure) {
+    public void rejected(
+            EntryName name, long version, CanaryCandidate instance, String principal, String who, String failure) {
         Release release = new Release(name, version);
         EntryState state = active(release);
         EntryVersion selected = state == null ? null : state.versionFor(instance);
         if (state == null
                 || selected == null
                 || selected.number() != version
+                || !counts(record(state), principal)
                 || record(state).getRejectedByList().contains(who)) {
             return;
         }
@@ -88,16 +95,43 @@ public final class AutoAbort {
         }
     }
 
+    private static boolean counts(ConfigGrayRecord record, String principal) {
+        return record.getRejectionsFromCount() == 0
+                || record.getRejectionsFromList().contains(principal);
+    }
+
+    /** Lists the releases that every reader could abort although access control is enforced, for {@code store doctor}. */
+    public static Stream<String> problems(ConfigContext context, Caller caller) {
+        if (context.authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
+            return Stream.empty();
+        }
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        return context.view()
+                .canaries()
+                .filter(state -> state.canaryRecord() != null
+                        && record(state).getAutoAbort() > 0
+                        && record(state).getRejectionsFromCount() == 0)
+                .map(EntryState::name)
+                .filter(name -> permissions.allows(ConfigPermissions.readPermission(name)))
+                .limit(MAX_LISTED)
+                .map(name -> "every reader can abort the canary release of " + name + " (namespace " + name.namespace()
+                        + "); start it with --rejections-from");
+    }
+
     /** Ends the retries. */
     public void stop() {
         stopped = true;
     }
 
-    /** The state of the entry if this release is active and aborts by itself; otherwise null. */
+    /** The state of the entry if this release is active and needs more rejections. One is enough to stop a promotion. */
     private @Nullable EntryState active(Release release) {
         EntryState state = context.view().entry(release.name);
         ConfigGrayRecord record = state == null ? null : state.canaryRecord();
-        return record != null && record.getVersion() == release.version && record.getAutoAbort() > 0 ? state : null;
+        return record != null
+                        && record.getVersion() == release.version
+                        && (record.getAutoAbort() > 0 || record.getRejectedByCount() == 0)
+                ? state
+                : null;
     }
 
     private static ConfigGrayRecord record(EntryState state) {
@@ -183,7 +217,7 @@ public final class AutoAbort {
                     return CompletableFuture.completedFuture(true);
                 }
             }
-            if (all.size() >= record.getAutoAbort()) {
+            if (record.getAutoAbort() > 0 && all.size() >= record.getAutoAbort()) {
                 decided = state.canaryRelease().orElseThrow().toBuilder()
                         .clearRejectedBy()
                         .addAllRejectedBy(all)

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class CanaryChanges {
     private static final String START = ConfigGrpc.getStartGrayMethod().getFullMethodName();
     private static final String PROMOTE = ConfigGrpc.getPromoteGrayMethod().getFullMethodName();
+    private static final int MAX_PRINCIPALS = 100;
 
     private final ConfigContext context;
 
@@ -119,7 +120,24 @@ public final class CanaryChanges {
                             ? "0 to " + Limits.CONFIG_AUTO_ABORT_INSTANCES
                             : "none, because only the rule changes");
         }
+        checkPrincipals(request);
         return new Start(caller, name, request);
+    }
+
+    private static void checkPrincipals(ConfigStartGrayRequest request) {
+        int count = request.getRejectionsFromCount();
+        if (count > (request.hasDraft() ? MAX_PRINCIPALS : 0)) {
+            throw ConfigRequests.invalid(
+                    "rejections_from",
+                    count + " principals",
+                    "at most " + MAX_PRINCIPALS + ", and none if only the rule changes");
+        }
+        for (String principal : request.getRejectionsFromList()) {
+            ConfigRequests.text("rejections_from", principal);
+            if (principal.isBlank()) {
+                throw ConfigRequests.invalid("rejections_from", principal, "a user, or token:NAME");
+            }
+        }
     }
 
     /** The start of a canary release, or a change of the active one. */
@@ -138,6 +156,9 @@ public final class CanaryChanges {
                     .thenCompose(known -> context.formats().awaitFeatureLevel(Stream.of(request.getDraft())))
                     .thenCompose(known -> request.getAutoAbort() > 0
                             ? context.autoAbort().isReached()
+                            : CompletableFuture.completedFuture(true))
+                    .thenCompose(known -> request.getRejectionsFromCount() > 0
+                            ? context.rejectionsFrom().isReached()
                             : CompletableFuture.completedFuture(true))
                     .thenCompose(known -> BaseStates.read(context, List.of(name)))
                     .thenCompose(bases -> planOn(revision, bases));
@@ -167,6 +188,10 @@ public final class CanaryChanges {
             }
             if (request.getAutoAbort() > 0) {
                 context.autoAbort().require("canary releases that abort by themselves");
+            }
+            if (request.getRejectionsFromCount() > 0) {
+                context.rejectionsFrom().require("canary releases that count only some principals");
+                record.clearRejectionsFrom().addAllRejectionsFrom(request.getRejectionsFromList());
             }
             return request.hasDraft() ? record.clearRejectedBy() : record;
         }

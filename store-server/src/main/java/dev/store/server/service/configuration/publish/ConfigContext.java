@@ -13,6 +13,7 @@ import dev.store.server.service.configuration.state.ConfigView;
  *
  * @param authorizer checks the permission for entries that placeholders refer to
  * @param autoAbort whether all members count the rejections of a canary version
+ * @param rejectionsFrom whether all members ignore the rejections of principals that a release does not name
  * @param canarySteps whether every step of a canary release may rewrite its version; older members take that for a promotion
  * @param cleanup whether deleted entries may be archived and purged
  */
@@ -27,6 +28,7 @@ public record ConfigContext(
         VersionExpiry expiry,
         Authorizer authorizer,
         FeatureLevelCheck autoAbort,
+        FeatureLevelCheck rejectionsFrom,
         FeatureLevelCheck canarySteps,
         FeatureLevelCheck cleanup,
         Secrets secrets) {}

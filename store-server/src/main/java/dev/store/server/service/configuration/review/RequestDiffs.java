@@ -119,6 +119,9 @@ final class RequestDiffs {
                                     : "Releases canary version " + next.getVersion())
                             + " to " + audience + ".")
                     .addDetails("The release can then be widened and promoted without another approval.");
+            if (start.getRejectionsFromCount() > 0) {
+                diff.addDetails("Only rejections from " + String.join(", ", start.getRejectionsFromList()) + " count.");
+            }
             if (start.hasAutoAbort()) {
                 diff.addDetails(
                         start.getAutoAbort() == 0

@@ -27,6 +27,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,8 @@ public final class ConfigView implements RecordView {
         final NavigableMap<EntryName, EntryState> entries = new ConcurrentSkipListMap<>();
         final NavigableMap<EntryName, AttachedSchema> schemas = new ConcurrentSkipListMap<>();
         final NavigableMap<EntryName, ConfigPolicyRecord> policies = new ConcurrentSkipListMap<>();
+        /** The entries with an active canary release. */
+        final Set<EntryName> canaries = new ConcurrentSkipListSet<>();
         /** The bytes of cached content. */
         long heldBytes;
         /** The part of {@code heldBytes} that is not shared with the previous state. */
@@ -85,6 +89,11 @@ public final class ConfigView implements RecordView {
     /** The state of an entry; null unless it is {@linkplain EntryState#isLive live}. */
     public @Nullable EntryState entry(EntryName name) {
         return current.entries.get(name);
+    }
+
+    /** The entries with an active canary release, in order. */
+    public Stream<EntryState> canaries() {
+        return current.canaries.stream().map(this::entry).filter(Objects::nonNull);
     }
 
     /** The entries after a name, in order, including those of later namespaces. */
@@ -187,6 +196,7 @@ public final class ConfigView implements RecordView {
             case CONFIG_GRAY -> {
                 EntryName name = EntryName.of(namespace, key);
                 EntryState before = Objects.requireNonNull(loading.entries.get(name), "entry of a canary release");
+                loading.canaries.add(name);
                 if (!isReused(before)) {
                     loading.entries.put(name, withCanary(before, present, before.canary(), present.modRevision()));
                 }
@@ -302,6 +312,11 @@ public final class ConfigView implements RecordView {
         for (EntryName name : touched) {
             EntryState after = changed(at, name, entries.get(name), grays.get(name), versions);
             EntryState before = after.isLive() ? current.entries.put(name, after) : current.entries.remove(name);
+            if (after.canaryRecord() == null) {
+                current.canaries.remove(name);
+            } else {
+                current.canaries.add(name);
+            }
             account(before, after);
             // Count the state as stored, which may be without its content.
             memory.replaced(before, current.entries.get(name));

@@ -61,6 +61,7 @@ public record EntryState(
                 .setRule(canaryRecord.getRule())
                 .setAutoAbort(canaryRecord.getAutoAbort())
                 .addAllRejectedBy(canaryRecord.getRejectedByList())
+                .addAllRejectionsFrom(canaryRecord.getRejectionsFromList())
                 .setAuthor(canaryRecord.getAuthor())
                 .setComment(canaryRecord.getComment())
                 .setStartedAtMs(canary.entry().getPublishedAtMs())

@@ -105,6 +105,9 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                             ConfigReceiptsResponse.newBuilder().setHeader(headers.at(revision));
                     EntryState state = view.entry(name);
                     response.setGrayVersion(state == null ? 0 : state.record().getGrayVersion());
+                    if (state != null && state.canaryRecord() != null) {
+                        response.addAllRejectedBy(state.canaryRecord().getRejectedByList());
+                    }
                     List<ConfigReceipt> receipts = new ArrayList<>();
                     for (ClusterSurvey.Result<LocalReceiptsResponse> result : results) {
                         LocalReceiptsResponse reported = result.response();

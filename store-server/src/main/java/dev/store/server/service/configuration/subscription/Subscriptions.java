@@ -30,12 +30,13 @@ public final class Subscriptions implements ConfigView.Listener {
 
     private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
 
-    private volatile RejectionListener rejections = (name, version, instance, who, failure) -> {};
+    private volatile RejectionListener rejections = (name, version, instance, principal, who, failure) -> {};
 
     /** Learns of each version that a subscriber of this member rejects. It must not block. */
     public interface RejectionListener {
         /** The instance is named by {@code who}: its id, or its address if it has none. */
-        void rejected(EntryName name, long version, CanaryCandidate instance, String who, String failure);
+        void rejected(
+                EntryName name, long version, CanaryCandidate instance, String principal, String who, String failure);
     }
 
     public void onRejection(RejectionListener listener) {
@@ -54,7 +55,8 @@ public final class Subscriptions implements ConfigView.Listener {
             ConfigReceipt status = subscriber.rolloutStatus(name);
             ConfigInstance instance = status.getInstance();
             String who = instance.getId().isEmpty() ? instance.getAddress() : instance.getId();
-            rejections.rejected(name, ack.getVersion(), subscriber.instance(), who, status.getFailure());
+            rejections.rejected(
+                    name, ack.getVersion(), subscriber.instance(), subscriber.principal(), who, status.getFailure());
         }
     }
 
