@@ -6,7 +6,7 @@ import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
-import dev.store.cli.process.UserLocale;
+import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ final class ProcessUnderLock {
     int run(List<String> command) throws IOException {
         context.out().flush();
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        UserLocale.restore(builder.environment());
+        UserEnvironment.restore(builder.environment());
         builder.environment().put("STORE_LOCK_NAME", lock.name());
         builder.environment().put("STORE_LOCK_TOKEN", Long.toString(lock.token()));
         CompletableFuture<Boolean> finished = new CompletableFuture<>();

@@ -11,7 +11,7 @@ public final class OrphanKiller implements AutoCloseable {
 
     /** Ctrl-C reaches this shell too. The search is repeated, because a process may fork during it. */
     private static final String SCRIPT = """
-            trap '' INT TERM HUP
+            trap '' INT TERM HUP QUIT
             read -r line
             for round in 1 2 3; do
               for file in $(grep -ls "$1=" /proc/[0-9]*/environ); do

@@ -26,9 +26,18 @@ final class Child {
         return tree.root();
     }
 
-    /** Sends SIGTERM, and SIGKILL after the grace period. Returns when all processes are gone, and their ports are free. */
+    /**
+     * Sends SIGTERM to the command, which may still need its children to finish its work. They get it once the command has exited.
+     * SIGKILL follows after the grace period. Returns when all processes are gone, and their ports are free.
+     */
     void stop(Duration grace) {
-        tree.terminate(grace.toMillis(), () -> false);
+        long deadline = System.nanoTime() + grace.toNanos();
+        tree.refresh();
+        process().toHandle().destroy();
+        while (process().isAlive() && deadline - System.nanoTime() > 0) {
+            ProcessTree.pause();
+        }
+        tree.terminate(Duration.ofNanos(deadline - System.nanoTime()).toMillis(), () -> false);
         while (tree.isAlive()) {
             tree.kill();
             ProcessTree.pause();

@@ -35,6 +35,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
 
     private final List<String> entries;
     private final String prefix;
+    private final List<String> allowed;
     private final Reaction reaction;
     private final Supervisor supervisor;
     private final @Nullable VariableCache cache;
@@ -59,12 +60,14 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     CommandEnvironment(
             List<String> entries,
             String prefix,
+            List<String> allowed,
             Reaction reaction,
             Supervisor supervisor,
             @Nullable VariableCache cache,
             Consumer<String> log) {
         this.entries = entries;
         this.prefix = prefix;
+        this.allowed = allowed;
         this.reaction = reaction;
         this.supervisor = supervisor;
         this.cache = cache;
@@ -78,6 +81,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             ConfigVersion version = reading.existingEntry(entry);
             boolean keepsCase = version.format() == ConfigFormat.DOTENV;
             variables.putAll(Variables.of(entry, Reading.value(version, "").orElse(Map.of()), prefix, keepsCase));
+            LoaderVariables.check(entry, variables.keySet(), allowed);
         }
         Variables.checkTotalSize(variables);
         versions = reading.versions().entrySet().stream()

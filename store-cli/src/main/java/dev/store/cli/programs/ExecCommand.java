@@ -7,8 +7,9 @@ import dev.store.api.error.StoreException;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.process.SignalMask;
 import dev.store.cli.process.Signals;
-import dev.store.cli.process.UserLocale;
+import dev.store.cli.process.UserEnvironment;
 import dev.store.cli.programs.CommandEnvironment.Reaction;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -132,6 +133,13 @@ public final class ExecCommand extends StreamCommand {
             description = "Number of instances that --restart-lock lets restart at a time. Default: 1.")
     int restartPermits = 1;
 
+    @Option(
+            names = "--allow-variable",
+            paramLabel = "NAME",
+            order = 14,
+            description = "Let entries set this variable that can load code, such as PATH; may be repeated.")
+    List<String> allowedVariables = new ArrayList<>();
+
     @Mixin
     final UpdateOptions options = new UpdateOptions();
 
@@ -148,8 +156,8 @@ public final class ExecCommand extends StreamCommand {
         Consumer<String> log = UpdateOptions.log(context);
         Supervisor supervisor = new Supervisor(this::builder, UpdateOptions.duration("--grace", grace));
         Inputs inputs = options.inputs(client, this);
-        CommandEnvironment environment =
-                new CommandEnvironment(entries, prefix, reaction(inputs), supervisor, cache(inputs, log), log);
+        CommandEnvironment environment = new CommandEnvironment(
+                entries, prefix, allowedVariables, reaction(inputs), supervisor, cache(inputs, log), log);
         Updater<Map<String, String>> updater = new Updater<>(inputs, environment, options, log);
         // A request to an unresponsive cluster must not delay a signal or the exit.
         Thread thread = new Thread(
@@ -255,6 +263,10 @@ public final class ExecCommand extends StreamCommand {
             throw new IllegalArgumentException(
                     "--signal: \"" + signal + "\" (expected: one of " + String.join(", ", SIGNALS) + ")");
         }
+        if ("QUIT".equals(name) && SignalMask.blocksQuit()) {
+            throw new IllegalArgumentException(
+                    "--signal: the command would start with SIGQUIT blocked (expected: Java 21, or GNU env 8.31, or newer)");
+        }
         StartCheck check = new StartCheck(
                 UpdateOptions.duration("--min-uptime", minUptime),
                 ready,
@@ -276,14 +288,14 @@ public final class ExecCommand extends StreamCommand {
     private ProcessBuilder builder(Map<String, String> variables) {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         Map<String, String> environment = builder.environment();
-        UserLocale.restore(environment);
+        UserEnvironment.restore(environment);
         LAUNCHER_VARIABLES.forEach(environment::remove);
         if (!passCredentials) {
             CREDENTIALS.forEach(environment::remove);
         }
         variables.forEach((name, value) -> {
             String inherited = environment.put(name, value);
-            // A key such as `path` or `user` easily does this by accident.
+            // A key such as `home` or `user` easily does this by accident.
             if (inherited != null && !inherited.equals(value) && replaced.add(name)) {
                 UpdateOptions.log(context).accept("an entry replaces the inherited variable " + name);
             }

@@ -2,7 +2,7 @@ package dev.store.cli.programs;
 
 import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
-import dev.store.cli.process.UserLocale;
+import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -69,7 +69,7 @@ record ShellCommand(String role, String script, Duration timeout) {
 
     private ProcessBuilder builder(String text, Path file) {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", text);
-        UserLocale.restore(builder.environment());
+        UserEnvironment.restore(builder.environment());
         builder.environment().put(FILE_VARIABLE, file.toString());
         return builder;
     }

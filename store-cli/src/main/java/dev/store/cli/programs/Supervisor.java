@@ -13,7 +13,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +42,13 @@ final class Supervisor {
     @GuardedBy("this")
     private OptionalInt crash = OptionalInt.empty();
 
-    /** Whether SIGINT caused the end. */
-    private volatile boolean interrupted;
+    /** The last child that got SIGINT. Its exit is the user's wish, and says nothing about its values. */
+    @GuardedBy("this")
+    private @Nullable Child interrupted;
+
+    /** Whether the newest child is being stopped for a restart. */
+    @GuardedBy("this")
+    private boolean replacing;
 
     Supervisor(Function<Map<String, String>, ProcessBuilder> builder, Duration grace) {
         this.builder = builder;
@@ -62,6 +66,7 @@ final class Supervisor {
         synchronized (this) {
             old = child;
             watched = null;
+            replacing = true;
         }
         if (old != null) {
             old.stop(grace);
@@ -73,9 +78,11 @@ final class Supervisor {
             }
             started = new Child(builder.apply(variables));
             child = started;
+            replacing = false;
         }
         Optional<Rejection> failure = check.await(started);
         if (failure.isPresent()) {
+            endIfInterrupted(started);
             if (ending.isDone()) {
                 throw new InterruptedException();
             }
@@ -88,9 +95,20 @@ final class Supervisor {
         return Optional.empty();
     }
 
+    /** Ctrl-C can end the child before the handler here has run. */
+    private synchronized void endIfInterrupted(Child failed) {
+        if (!failed.process().isAlive()
+                && (failed.equals(interrupted) || failed.process().exitValue() == 130)) {
+            end(130);
+        }
+    }
+
     private synchronized void exited(Child which) {
         int code = which.process().exitValue();
-        if (which.equals(watched) && ending.complete(code) && !ORDERLY_CODES.contains(code)) {
+        if (which.equals(watched)
+                && ending.complete(code)
+                && !which.equals(interrupted)
+                && !ORDERLY_CODES.contains(code)) {
             crash = OptionalInt.of(code);
         }
     }
@@ -131,16 +149,24 @@ final class Supervisor {
         ending.completeExceptionally(cause);
     }
 
-    /** Passes signals on. SIGTERM and SIGINT also end this process, after the command. */
+    /** Passes signals on. SIGTERM also ends this process, after the command. */
     void forward(Signals signals) {
-        for (String name : List.of("HUP", "USR1", "USR2")) {
+        for (String name : List.of("HUP", "USR1", "USR2", "ALRM", "WINCH")) {
             signals.handle(name, () -> forward(name));
         }
         signals.handle("TERM", () -> end(143));
-        signals.handle("INT", () -> {
-            interrupted = true;
+        signals.handle("INT", this::interrupt);
+    }
+
+    /** The command decides what SIGINT means. At a prompt, it only cancels a line. */
+    private synchronized void interrupt() {
+        interrupted = child;
+        if (child == null || replacing || !child.process().isAlive()) {
             end(130);
-        });
+        } else if (!Signals.receivesCtrlC(child.process().toHandle())) {
+            // Many programs take a second Ctrl-C as an order to exit without cleaning up.
+            forward("INT");
+        }
     }
 
     private void forward(String name) {
@@ -158,15 +184,10 @@ final class Supervisor {
      */
     int awaitExit(Runnable onCrash) throws IOException, InterruptedException {
         int code;
-        Duration left = grace;
         try {
             code = ending.get();
             if (crash().isPresent()) {
                 onCrash.run();
-            }
-            Child last = current();
-            if (interrupted && last != null && !interrupt(last.process())) {
-                left = Duration.ZERO;
             }
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
@@ -174,19 +195,10 @@ final class Supervisor {
             end(ExitCode.FAILED);
             Child last = current();
             if (last != null) {
-                last.stop(left);
+                last.stop(grace);
             }
         }
         Child last = current();
         return last == null ? code : last.process().waitFor();
-    }
-
-    /** Passes SIGINT on, and returns whether the command has exited within the grace period. */
-    private boolean interrupt(Process process) throws IOException, InterruptedException {
-        // Many programs take a second Ctrl-C as an order to exit without cleaning up.
-        if (!Signals.receivesCtrlC(process.toHandle())) {
-            signal("INT");
-        }
-        return process.waitFor(grace.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

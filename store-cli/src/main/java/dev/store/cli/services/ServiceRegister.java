@@ -15,7 +15,7 @@ import dev.store.cli.locks.HoldingCommand;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import dev.store.cli.process.ProcessTree;
-import dev.store.cli.process.UserLocale;
+import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -195,7 +195,7 @@ final class ServiceRegister extends StreamCommand {
 
     private int runCommand(RetriedRegistration registered, long graceMillis) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        UserLocale.restore(builder.environment());
+        UserEnvironment.restore(builder.environment());
         ProcessTree process;
         try {
             process = new ProcessTree(builder);

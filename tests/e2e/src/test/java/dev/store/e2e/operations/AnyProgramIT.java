@@ -363,6 +363,69 @@ class AnyProgramIT {
     }
 
     @Test
+    void aCommandFinishesItsJobAfterSigterm() throws Exception {
+        Files.writeString(directory.resolve("worker"), """
+                (until [ -e finish ]; do sleep 0.1; done) &
+                trap 'touch finish; wait $!; exit $?' TERM
+                echo started >log
+                wait
+                """);
+        Process exec = start("exec", "--entry,app/main,--grace,2m,--,sh,worker");
+        awaitFile("log", "started\n");
+
+        exec.destroy();
+
+        assertThat(exec.waitFor()).isZero();
+    }
+
+    @Test
+    void aCommandSurvivesSigintAndReceivesSigquit() throws IOException {
+        Files.writeString(directory.resolve("prompt.py"), """
+                import os, signal, time
+                log = os.open("log", os.O_WRONLY | os.O_CREAT)
+                for number in signal.SIGINT, signal.SIGQUIT:
+                    signal.signal(number, lambda number, frame: os.write(log, b" %d" % number))
+                os.write(log, b"started")
+                os.kill(os.getppid(), signal.SIGINT)
+                while True:
+                    time.sleep(0.1)
+                """);
+        // A background job ignores SIGINT, and in the foreground of a terminal it is not passed on.
+        Files.writeString(directory.resolve("run"), """
+                setsid env --default-signal=INT "$1" exec --entry app/main --grace 0s --signal QUIT -- python3 prompt.py >out 2>&1 &
+                echo $! >pid
+                """);
+        store.shell("sh run bin/store");
+        try {
+            awaitFile("log", "started 2");
+            publish("app/db", "password: two");
+            awaitFile("log", "started 2 3");
+        } finally {
+            ProcessHandle.of(Long.parseLong(read("pid").strip())).ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void jvmOptionsAndTheLimitOnOpenFilesBelongToTheCommand() {
+        StoreCommand.Result result =
+                store.shell("ulimit -Sn 500; JAVA_TOOL_OPTIONS=-javaagent:none.jar _JAVA_OPTIONS=-Xmx1k bin/store exec"
+                        + " --entry app/main -- sh -c 'printenv JAVA_TOOL_OPTIONS _JAVA_OPTIONS; ulimit -n'");
+
+        assertThat(result).isEqualTo(new StoreCommand.Result(0, "-javaagent:none.jar\n-Xmx1k\n500\n"));
+    }
+
+    @Test
+    void anEntrySetsALoaderVariableOnlyIfItIsAllowed() {
+        publish("app/main", "{ld: {preload: '', sdk-key: k}, path: /nowhere}");
+        String exec = "bin/store exec --entry app/main --allow-variable PATH ";
+
+        assertThat(store.shell(exec + "-- true").output()).contains("can load code: LD_PRELOAD");
+        assertThat(store.shell(exec + "--allow-variable LD_PRELOAD -- printenv PATH")
+                        .output())
+                .endsWith("/nowhere\n");
+    }
+
+    @Test
     void bothStartDuringAnOutageAndCatchUp(Cluster cluster) throws IOException {
         assertThat(store.shell("bin/store exec --entry app/main --cache-dir cache -- true")
                         .exitCode())
