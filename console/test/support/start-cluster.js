@@ -7,8 +7,8 @@ import { call, cli, endpoint } from "./cluster.js";
 export default async function startCluster() {
     const directory = await mkdtemp(join(tmpdir(), "store-console-"));
     const nodes = Number(process.env.STORE_TEST_NODES ?? 3);
-    // Above the ports of the Java tests, which may run at the same time, and below the kernel's ephemeral ports.
-    process.env.STORE_TEST_PORT ??= "32400";
+    // Below the ports of all other tests and of store-testing's embedded nodes, which may run at the same time.
+    process.env.STORE_TEST_PORT ??= "6400";
     Object.assign(process.env, {
         STORE_LOCAL_DIR: join(directory, "cluster"),
         STORE_CONTEXTS_FILE: join(directory, "contexts"),

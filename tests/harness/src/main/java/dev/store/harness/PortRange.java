@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 /** Allocates the ports of a range in rotation, so that a port is not used again until all others have been tried. */
 final class PortRange {
     static final int FIRST = 12_000;
-    /** Below Linux's ephemeral ports, which start at 32768, and below the ports of the console's tests. */
+    /** Below Linux's ephemeral ports, which start at 32768, and below the ports that store-testing reserves. */
     static final int LAST = 31_999;
 
     /** The number of JVMs that can each have a part of the ports to themselves. */
