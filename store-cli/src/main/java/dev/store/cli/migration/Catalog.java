@@ -113,6 +113,11 @@ final class Catalog {
             deregister(before, "ServiceID", "");
             return;
         }
+        if (before.isSpelledDifferentlyIn(after)) {
+            deregister(before, "ServiceID", "");
+            write(CatalogNode.absent(before.name()), after);
+            return;
+        }
         before.services().keySet().stream()
                 .filter(id -> !after.services().containsKey(id))
                 .forEach(id -> deregister(before, "ServiceID", id));

@@ -38,6 +38,10 @@ record CatalogCheckpoint(String address, long index, int peak, SortedMap<String,
     record Copy(long createIndex, Set<Long> certain, Set<Long> inDoubt) {
         /** Matches each state on the way from one node to the other. */
         static Copy between(CatalogNode before, CatalogNode after) {
+            if (before.isSpelledDifferentlyIn(after)) {
+                // Such a node is removed and registered again.
+                return new Copy(after.createIndex(), Set.of(), Sets.union(before.hashes(), after.hashes()));
+            }
             return new Copy(
                     after.createIndex(),
                     Sets.intersection(before.hashes(), after.hashes()),

@@ -42,6 +42,23 @@ record CatalogNode(
         return !details.isEmpty();
     }
 
+    /** Whether the other node has this one's name, or one of its ids, in another letter case. Store keeps the first spelling. */
+    boolean isSpelledDifferentlyIn(CatalogNode other) {
+        return exists()
+                && other.exists()
+                && (!CatalogEntries.text(details, "Node").equals(CatalogEntries.text(other.details, "Node"))
+                        || differsInCase(services, other.services, "ID")
+                        || differsInCase(checks, other.checks, "CheckID"));
+    }
+
+    private static boolean differsInCase(Map<String, JsonObject> these, Map<String, JsonObject> those, String idField) {
+        return these.entrySet().stream().anyMatch(entry -> {
+            JsonObject same = those.get(entry.getKey());
+            return same != null
+                    && !CatalogEntries.text(same, idField).equals(CatalogEntries.text(entry.getValue(), idField));
+        });
+    }
+
     /** The checks of a service, or of the node itself if the id is empty. */
     List<JsonObject> checksOf(String serviceId) {
         return checks.values().stream()

@@ -11,6 +11,7 @@ import dev.store.harness.Cluster;
 import dev.store.harness.StoreCommand;
 import java.io.File;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -110,6 +111,21 @@ class CatalogMigrationIT {
         setQuota(10);
         assertThat(migrate.verified(withCatalog + " --allow-incomplete")).contains("checks; 1 cannot be copied");
         assertThat(shown(store)).isEqualTo(shown(consul.http()));
+    }
+
+    @Test
+    void namesAndIdsThatChangeTheirLetterCaseAreCopiedAgain() {
+        String registration = """
+                {'Node': 'rack', 'Address': '127.0.1.2', 'Service': {'ID': 'one', 'Service': 'web'}, 'Check': {'CheckID': 'disk', 'Name': 'c'}}""";
+        inSource("catalog/register", registration);
+        migrate.verified(options);
+
+        for (String name : List.of("rack", "one", "disk")) {
+            registration = registration.replace(name, name.toUpperCase(Locale.ROOT));
+            inSource("catalog/register", registration);
+            migrate.verified(options);
+        }
+        assertThat(shown(store)).contains("RACK", "ONE", "DISK");
     }
 
     @Test
