@@ -2,7 +2,6 @@ package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.api.tls.TlsFiles;
 import dev.store.api.v1.MembersRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
@@ -76,11 +75,7 @@ final class EtcdSource implements Source {
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .flowControlWindow(PAGE_BYTES)
                 .maxInboundMessageSize(RESPONSE_BYTES);
-        TlsFiles tls = server.tls();
-        this.channel = (tls == null
-                        ? builder.usePlaintext()
-                        : builder.sslSocketFactory(tls.context().getSocketFactory()))
-                .build();
+        this.channel = EtcdSockets.install(builder, server.tls()).build();
     }
 
     /** The prefix is UTF-8, so its last byte is not 0xff. */

@@ -115,6 +115,8 @@ final class Servers implements AutoCloseable {
                 initial-cluster: n1=http://127.0.0.1:%3$d
                 client-transport-security: {cert-file: identity.pem, key-file: identity.pem, trusted-ca-file: ca.pem}
                 max-request-bytes: 4000000
+                # Older versions announce such a limit by default. It exceeds a signed int.
+                max-concurrent-streams: 4294967294
                 bcrypt-cost: 4
                 auth-token-ttl: 3600
                 """.formatted(etcd, etcdTls, etcdPeer));
