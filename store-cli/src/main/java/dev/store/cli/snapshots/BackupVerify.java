@@ -8,6 +8,7 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +27,9 @@ final class BackupVerify extends OfflineCommand {
 
     /** The age at which the alert StoreBackupTooOld fires. */
     private static final long OLD_MILLIS = 15 * 60_000;
+
+    /** By how much the clock of the leader may be ahead. */
+    private static final long SKEW_MILLIS = 60_000;
 
     @Option(
             names = "--at",
@@ -73,18 +77,8 @@ final class BackupVerify extends OfflineCommand {
                         ExitCode.NO);
             }
             BackupRestore.requireComplete(tool, "All other data can be restored.");
-            long endMs = Long.parseLong(tool.result("end"));
-            if (startMs - endMs > maxAgeMillis) {
-                String ended = "the backup has nothing after " + BackupList.time(endMs);
-                if (maxAge != null) {
-                    throw new LocalFailure(
-                            "BACKUP_NOT_FOUND",
-                            ended,
-                            "Check `store status`, and that this is the running cluster's history.",
-                            ExitCode.NO);
-                }
-                context.err().println("store: warning: " + ended);
-            }
+            ageProblem(Long.parseLong(tool.result("end")), startMs, System.currentTimeMillis(), maxAgeMillis)
+                    .ifPresent(this::reportAge);
             long objects = Long.parseLong(tool.result("objects"));
             long bytes = Long.parseLong(tool.result("bytes"));
             long secrets = Long.parseLong(tool.result("secrets"));
@@ -100,5 +94,27 @@ final class BackupVerify extends OfflineCommand {
                     + Text.count(secrets, "secret entry", "secret entries"));
             return ExitCode.OK;
         }
+    }
+
+    /** Says why a backup that was listed between {@code startMs} and {@code nowMs} is not known to be recent. */
+    static Optional<String> ageProblem(long endMs, long startMs, long nowMs, long maxAgeMillis) {
+        if (endMs - nowMs > SKEW_MILLIS) {
+            return Optional.of("the backup ends in the future, at " + BackupList.time(endMs)
+                    + ", so its age is unknown; the leader's clock or this machine's is wrong");
+        }
+        return startMs - endMs > maxAgeMillis
+                ? Optional.of("the backup has nothing after " + BackupList.time(endMs))
+                : Optional.empty();
+    }
+
+    private void reportAge(String problem) {
+        if (maxAge != null) {
+            throw new LocalFailure(
+                    "BACKUP_NOT_FOUND",
+                    problem,
+                    "Check `store status`, and that this is the running cluster's history.",
+                    ExitCode.NO);
+        }
+        context.err().println("store: warning: " + problem);
     }
 }
