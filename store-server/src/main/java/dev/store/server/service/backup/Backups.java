@@ -7,17 +7,20 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** Reads a backup target, which it never changes. It needs no cluster. */
 public final class Backups {
 
-    private final String location;
+    private final BackupSettings settings;
     private final Target target;
     private final Envelope envelope;
     private final BackupClock clock;
@@ -52,7 +55,7 @@ public final class Backups {
     }
 
     Backups(BackupSettings settings, Target target, Envelope envelope, BackupClock clock, Progress progress) {
-        this.location = settings.target();
+        this.settings = settings;
         this.envelope = envelope;
         this.clock = clock;
         this.progress = progress;
@@ -81,7 +84,7 @@ public final class Backups {
                                     problem.startsWith(history.history())
                                             ? problem
                                             : history.history() + ": " + problem));
-                    summaries.addAll(summaries(history));
+                    summaries.addAll(summaries(checkedPart(history)));
                 }
             } catch (AccessDeniedException e) {
                 progress.warn(Failures.describe(e));
@@ -89,6 +92,26 @@ public final class Backups {
         }
         summaries.sort(Comparator.comparingLong(Summary::fromMs));
         return summaries;
+    }
+
+    /** Leaves out the moments that need an object which the leader no longer rereads. */
+    private Coverage checkedPart(Coverage history) {
+        Map<String, String> unusable = new HashMap<>(history.ledger().getDamagedMap());
+        unchecked(history).forEach(name -> unusable.put(name, "expired"));
+        Coverage checked = history.withDamaged(unusable);
+        if (!summaries(checked).equals(summaries(history))) {
+            progress.warn(history.history()
+                    + ": expired moments are not listed, because the leader no longer checks them;"
+                    + " `store backup verify` shows those that can still be restored");
+        }
+        return checked;
+    }
+
+    /** The expired objects that stay because of {@code backup.delete: false}. */
+    private Set<String> unchecked(Coverage history) {
+        return settings.delete()
+                ? Set.of()
+                : Set.copyOf(Retention.of(history, settings, Duration.ZERO).obsolete());
     }
 
     static List<Summary> summaries(Coverage history) {
@@ -154,10 +177,8 @@ public final class Backups {
     public Replay verify(String from, Moment moment, Consumer<Verification> result) throws IOException {
         List<Coverage> histories = load(select(from));
         List<Coverage> verified = new ArrayList<>();
-        result.accept(Verification.of(
-                histories.size() == 1 ? histories.get(0) : new HistoryChoice(histories, moment).choose(),
-                progress,
-                verified::add));
+        Coverage history = histories.size() == 1 ? histories.get(0) : new HistoryChoice(histories, moment).choose();
+        result.accept(Verification.of(history, unchecked(history), progress, verified::add));
         return new Replay(new HistoryChoice(verified, moment).choose(), moment, progress);
     }
 
@@ -173,7 +194,7 @@ public final class Backups {
             List<String> others = all.isEmpty() ? clusters : all;
             throw new BackupException(
                     BackupException.Kind.BACKUP_NOT_FOUND,
-                    location + " has no backup of cluster " + PrintableText.of(from)
+                    settings.target() + " has no backup of cluster " + PrintableText.of(from)
                             + (others.isEmpty()
                                     ? ""
                                     : "; to restore that of another cluster, name it with --from:"

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -16,8 +17,13 @@ import java.util.stream.Stream;
  */
 public record Verification(long objects, long bytes, List<String> problems, List<Backups.Summary> windows) {
 
-    /** Returns the result, and passes on the history as it really is. */
-    static Verification of(Coverage listed, Progress progress, Consumer<Coverage> verified) throws IOException {
+    /**
+     * Returns the result, and passes on the history as it really is.
+     *
+     * @param expired objects whose damage is only a warning, because the leader neither checks nor repairs them
+     */
+    static Verification of(Coverage listed, Set<String> expired, Progress progress, Consumer<Coverage> verified)
+            throws IOException {
         Catalog catalog = listed.catalog();
         List<String> names = Stream.concat(
                         catalog.snapshots().stream()
@@ -55,6 +61,12 @@ public record Verification(long objects, long bytes, List<String> problems, List
         Failures.first(now.damage()).forEach(progress::warn);
         // Damage that the leader has recorded counts only if it costs a moment.
         damaged.keySet().removeAll(now.ledger().getDamagedMap().keySet());
+        Failures.first(damaged.entrySet().stream()
+                        .filter(object -> expired.contains(object.getKey()))
+                        .map(object -> "an expired object: " + object.getValue())
+                        .toList())
+                .forEach(progress::warn);
+        damaged.keySet().removeAll(expired);
         List<String> problems = new ArrayList<>(Failures.first(List.copyOf(damaged.values())));
         var unused = now.archive().ledger(now.catalog(), problems::add);
         problems.addAll(Failures.first(real.gaps()));

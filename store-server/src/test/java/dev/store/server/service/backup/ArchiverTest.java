@@ -48,6 +48,13 @@ class ArchiverTest {
                 .toList();
     }
 
+    private List<String> verifiedWindows() throws IOException {
+        List<String> windows = new ArrayList<>();
+        var unused = backup.backups().verify("store", Moment.parse("latest"), result -> result.windows()
+                .forEach(window -> windows.add(window.fromRevision() + "-" + window.toRevision())));
+        return windows;
+    }
+
     private List<String> verify() throws IOException {
         List<String> problems = new ArrayList<>();
         var unused =
@@ -179,7 +186,30 @@ class ArchiverTest {
 
         assertThat(target.deletions).isEmpty();
         assertThat(target.puts).doesNotHaveDuplicates();
-        assertThat(windows()).containsExactly("1-16");
+        assertThat(verifiedWindows()).containsExactly("1-16");
+    }
+
+    @Test
+    void expiredObjectsThatStayAreNotListedAndFailNoDrill() throws IOException {
+        start(Map.of(
+                "backup.retention",
+                "10s",
+                "backup.snapshot-interval",
+                "12s",
+                "backup.keep-snapshots",
+                "1",
+                "backup.delete",
+                "false"));
+        backup.writeFor(12);
+        target.flipBit(last("changes-2-2-.*"));
+        backup.awaitCheck();
+
+        assertThat(windows()).containsExactly("16-16");
+        assertThat(verify()).isEmpty();
+        assertThat(backup.warnings).anyMatch(warning -> warning.matches("an expired object: .*changes-2-2-.*"));
+        assertThat(backup.restore("2")).isEqualTo(2);
+        target.flipBit(last("part-15-.*"));
+        assertThat(verify()).anyMatch(problem -> problem.contains("checksum"));
     }
 
     @Test
