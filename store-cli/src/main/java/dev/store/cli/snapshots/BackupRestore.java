@@ -94,8 +94,8 @@ final class BackupRestore extends CallCommand {
             context.println(
                     others.isEmpty()
                             ? "cluster.members names no other node, so this one starts as a single-node cluster."
-                            : "Use --at '" + at + "' --from " + tool.result("history") + (drill ? " --drill" : "")
-                                    + " on " + others + ". Then start the nodes.");
+                            : "Use --at '" + at + "' --from " + tool.result("history") + " on " + others
+                                    + ". Then start the nodes.");
             context.println("Users, roles and tokens are those of that moment. Tokens revoked since then work again.");
         }
         return ExitCode.OK;

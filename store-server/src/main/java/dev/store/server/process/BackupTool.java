@@ -175,8 +175,16 @@ final class BackupTool implements Progress {
                     "cluster.join: true (expected: false, and the same cluster.members on all voters;"
                             + " or start this node empty, and add it to the restored cluster)");
         }
-        Replay replay = backups().find(from(), moment());
         boolean drill = request.containsKey("drill");
+        List<String> others = settings.cluster().members().stream()
+                .map(member -> member.name())
+                .filter(name -> !name.equals(settings.node().name()))
+                .toList();
+        if (drill && !others.isEmpty()) {
+            throw new IllegalArgumentException("cluster.members: names " + String.join(", ", others)
+                    + ", which the copy would call and could join (expected with --drill: no cluster.members)");
+        }
+        Replay replay = backups().find(from(), moment());
         boolean mayRun = replay.isRecent();
         Path data = settings.node().data();
         try (StateRestore directory = new StateRestore(data)) {
@@ -195,9 +203,7 @@ final class BackupTool implements Progress {
         PrivateDirectory.exposure(data).ifPresent(this::warn);
         result.setProperty("data", data.toAbsolutePath().normalize().toString());
         result.setProperty("member", settings.node().name());
-        settings.cluster().members().stream()
-                .filter(member -> !member.name().equals(settings.node().name()))
-                .forEach(member -> add("others", member.name()));
+        others.forEach(name -> add("others", name));
     }
 
     private void export() throws IOException {

@@ -95,6 +95,11 @@ class BackupChecksIT {
                 .contains(changes.getFileName().toString());
 
         node.wipe();
+        assertThat(run(
+                        2,
+                        "backup restore --at latest --drill" + config + " --set cluster.members=n1="
+                                + node.raftEndpoint() + "/" + node.clientEndpoint() + ",n2=127.0.0.1:2/127.0.0.1:1"))
+                .contains("names n2");
         assertThat(run(9, "backup restore --at latest --drill" + config + otherKey))
                 .contains(needed);
         node.start();
