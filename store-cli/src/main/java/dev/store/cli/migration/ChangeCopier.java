@@ -23,6 +23,9 @@ final class ChangeCopier implements Source.ChangeSink {
     /** The deletions that the guard has not passed yet. */
     private final Set<ByteString> deleted = new LinkedHashSet<>();
 
+    /** The revision of the last put. A watch delivers its events in order. */
+    private long receivedRevision;
+
     private boolean hasNewDeletions;
     private long changes;
     private long flushedChanges;
@@ -53,6 +56,7 @@ final class ChangeCopier implements Source.ChangeSink {
         deleted.remove(entry.key());
 
         mirror.write(entry.key(), entry);
+        receivedRevision = entry.metadata().modified();
         progress.accept(++changes);
     }
 
@@ -100,7 +104,7 @@ final class ChangeCopier implements Source.ChangeSink {
             importer.requireOnlyWriter();
             checkedNanos = System.nanoTime();
         }
-        mirror.flush();
+        mirror.flushThrough(receivedRevision);
         if (changes > flushedChanges) {
             flushDeletions();
             flushedChanges = changes;

@@ -77,7 +77,10 @@ final class Checkpoint {
         if (empty || (revision != 0 && sum(target) == storedSum)) {
             // Bounds the checkpoint's size if many runs in a row are interrupted.
             inherited.stream().skip(INHERITED_MAX).toList().forEach(inherited::remove);
-            return empty ? Origin.NONE : storedOrigin;
+            // Emptying a target starts its migration anew. But a copy of only keys on leases is also empty once they
+            // are revoked.
+            boolean onlyExpiring = revision != 0 && storedSum == 0 && storedOrigin.complete() > 0;
+            return empty && !onlyExpiring ? Origin.NONE : storedOrigin;
         }
         if (store.get(NAMESPACE, key).getEntry().getModRevision() != revision) {
             throw concurrentRun();

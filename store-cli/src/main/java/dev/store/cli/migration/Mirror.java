@@ -113,6 +113,10 @@ final class Mirror {
         return checkpoint.ageMillis();
     }
 
+    boolean isEmpty() {
+        return entries.values().stream().allMatch(Fingerprint::isBuiltIn);
+    }
+
     long durableCount() {
         return durable;
     }
@@ -160,7 +164,16 @@ final class Mirror {
 
     /** Writes the queued changes. */
     void flush() {
+        flushThrough(0);
+    }
+
+    /** Writes the queued changes, and records that the copy has then had every key that was created up to a revision. */
+    void flushThrough(long revision) {
         if (pending.isEmpty()) {
+            if (revision > origin.complete()) {
+                origin = origin.completed(revision);
+                checkpoint.save(origin, sum, List.of());
+            }
             return;
         }
         importer.requireOnlyWriter();
@@ -189,6 +202,7 @@ final class Mirror {
         pending.keySet().forEach(key -> set(key, added.get(key)));
 
         sum += checkpoint.sum(added.values());
+        origin = origin.completed(revision);
         checkpoint.save(origin, sum, List.of());
         leftLeases.forEach(importer.leases::revokeIfUnused);
         pending.clear();

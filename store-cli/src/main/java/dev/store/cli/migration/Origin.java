@@ -11,7 +11,7 @@ import java.io.IOException;
  * @param revision the highest revision that was seen
  * @param peak the highest number of durable entries since the operator last allowed deletions
  * @param exact whether all entries of the copy have revisions of this source
- * @param complete the copy has had every entry that is unchanged since this revision
+ * @param complete the copy has had every entry that has existed since this revision
  * @param rolledBack whether the last run has seen the source at an earlier revision
  */
 record Origin(
@@ -63,6 +63,11 @@ record Origin(
     /** The origin after a whole pass that began at a revision. */
     Origin settled(long start) {
         return new Origin(address, cluster, revision, peak, true, start, false);
+    }
+
+    /** The origin after all changes up to a revision were copied. */
+    Origin completed(long through) {
+        return new Origin(address, cluster, revision, peak, exact, Math.max(complete, through), rolledBack);
     }
 
     Origin asRolledBack() {

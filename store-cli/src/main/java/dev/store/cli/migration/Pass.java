@@ -85,7 +85,7 @@ final class Pass implements Source.Sink {
             if (stored == null
                     && expiry != null
                     && expiry.isLongLease()
-                    && entry.metadata().modified() <= mirror.origin().complete()) {
+                    && entry.metadata().created() <= mirror.origin().complete()) {
                 vanished.putIfAbsent(expiry, entry.key());
             }
             puts.accept(new Target.Change(entry.key(), stored, entry));

@@ -43,14 +43,16 @@ final class SourceGuard {
 
     /** Fails unless the source continues the history that was copied. Otherwise makes it the origin of the copy. */
     void requireSameHistory(Source source, Plan plan) {
-        Origin origin = mirror.origin();
         Source.Position now = plan.position;
+        // Any source may fill an empty target.
+        Origin origin =
+                mirror.isEmpty() && difference(mirror.origin(), now, plan.pass) != null ? Origin.NONE : mirror.origin();
         String difference = origin.address().isEmpty() ? null : difference(origin, now, plan.pass);
         String undone = difference == null ? undone(origin, source, plan.pass) : null;
         difference = undone == null ? difference : undone;
         if (!allowsOtherSource) {
             if (undone == null && now.revision() >= origin.revision()) {
-                requireNoOtherWriter(origin, plan.pass);
+                requireNoOtherWriter(origin, plan.pass, difference == null);
             } else if (now.address().equals(origin.address())) {
                 mirror.saveRollback();
             }
@@ -65,18 +67,20 @@ final class SourceGuard {
     }
 
     /** Finds the writes that the checkpoint's sum cannot show: new counters and versions, and deleted keys on leases. */
-    private void requireNoOtherWriter(Origin origin, Pass pass) {
+    private void requireNoOtherWriter(Origin origin, Pass pass, boolean sameSource) {
         if (pass.diverged != null && origin.exact() && metadata(pass.diverged).newestRevision() > origin.revision()) {
             throw Target.changed(" at " + Report.printable(pass.diverged));
         }
-        if (pass.diverged != null || pass.surviving == 0) {
+        if (pass.diverged != null || origin.complete() == 0 || (pass.surviving == 0 && !sameSource)) {
             return;
         }
         pass.vanished.forEach((lease, key) -> {
             // Holders renew a lease long before its end, so a recent copy of it has not expired.
             if (mirror.checkpointAgeMillis() < lease.ttlMillis() / 4
                     || importer.leases.remainingMillis(lease.leaseId()) > 0) {
-                throw Target.changed(": it has deleted " + Report.printable(key) + " or revoked its lease");
+                throw Target.changed(
+                        ": it has deleted " + Report.printable(key) + " or revoked its lease",
+                        "If you have emptied the target to start again, pass --allow-other-source.");
             }
         });
     }

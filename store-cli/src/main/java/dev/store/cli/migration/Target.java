@@ -60,10 +60,14 @@ interface Target {
     }
 
     static LocalFailure changed(String detail) {
+        return changed(detail, "--dry-run lists the differences.");
+    }
+
+    static LocalFailure changed(String detail, String advice) {
         return new LocalFailure(
                 "TARGET_CHANGED",
                 "another client has changed the data in Store" + detail,
-                "Its changes were kept. If applications have switched to Store, do not migrate again. --dry-run lists the differences.",
+                "Its changes were kept. If applications have switched to Store, do not migrate again. " + advice,
                 ExitCode.CONFLICT);
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code store migrate} against the real servers, and reads the result as their clients do. Each test has its own prefix. */
-class MigrationIT extends MigrationFixture {
+class MigrationIT extends RerunCases {
     private static final String TLS = " --ca ca.pem --source-ca ca.pem --source-cert identity.pem";
     private static final int KEYS = 300;
 

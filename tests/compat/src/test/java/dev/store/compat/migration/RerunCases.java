@@ -1,0 +1,54 @@
+package dev.store.compat.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.harness.ExternalCommand.Running;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The tests of {@link MigrationIT} for what a later run concludes from an earlier one. They share its servers. */
+abstract class RerunCases extends MigrationFixture {
+    private static final long DAY_SECONDS = 86_400;
+
+    @Test
+    void aRevokedLeaseThatLeavesTheTargetEmptyIsNotCopiedAgain() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                Client target = target("etcd")) {
+            String command = migrate("etcd", "etcd/only-leased/");
+            long lease = source.putWithLease("etcd/only-leased/token", DAY_SECONDS);
+            run(0, command);
+            run(0, "lease revoke " + lease + " --token @administrator");
+
+            assertThat(run(5, command)).contains("it has deleted etcd/only-leased/token", "--allow-other-source");
+            assertThat(target.read("etcd/only-leased/")).isEmpty();
+            run(0, command + " --allow-other-source");
+            assertThat(target.read("etcd/only-leased/")).hasSize(1);
+        }
+    }
+
+    @Test
+    void aDeletedKeyOnALongLeaseStaysDeletedIfItWasFollowedOrRewritten() {
+        try (EtcdClient source = new EtcdClient(servers.etcd).asRoot();
+                Client target = target("etcd")) {
+            String prefix = fill("etcd", source, "followed", 1);
+            String command = migrate("etcd", prefix);
+            Running migration = follow(command);
+            // The second key shows that the checkpoint of the first one is saved.
+            for (String name : List.of("token", "later")) {
+                source.putWithLease(prefix + name, DAY_SECONDS);
+                awaitEqual(migration, source, target, prefix);
+            }
+            migration.process().destroyForcibly().onExit().join();
+            target.delete(prefix + "token");
+
+            assertThat(run(5, command)).contains("it has deleted " + prefix + "token");
+            source.putWithLease(prefix + "token", DAY_SECONDS);
+            assertThat(run(5, command)).contains("it has deleted " + prefix + "token");
+            assertThat(target.read(prefix)).doesNotContainKey(prefix + "token");
+
+            target.read(prefix).keySet().forEach(target::delete);
+            run(0, command);
+            assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
+        }
+    }
+}
