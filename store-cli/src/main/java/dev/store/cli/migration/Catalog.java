@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.net.HttpURLConnection;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
@@ -50,12 +51,22 @@ final class Catalog {
         return ids;
     }
 
-    /** The nodes without an agent. An agent removes all that it has not registered itself from its own node. */
+    /**
+     * The nodes without an agent. An agent removes all that it has not registered itself from its own node. Any client can register
+     * the check {@code serfHealth}, so an agent must also be a member of the gossip pool.
+     */
     Set<String> agentlessNodes() {
         Set<String> names = nodeIds().keySet();
+        Set<String> checked = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         api.forEach("health/state/any?consistent", check -> {
             if (CatalogEntries.text(check, "CheckID").equals("serfHealth")) {
-                names.remove(CatalogEntries.text(check, "Node"));
+                checked.add(CatalogEntries.text(check, "Node"));
+            }
+        });
+        api.forEach("agent/members?segment=_all", member -> {
+            String name = CatalogEntries.text(member, "Name");
+            if (checked.contains(name)) {
+                names.remove(name);
             }
         });
         return names;

@@ -129,6 +129,19 @@ class CatalogMigrationIT {
     }
 
     @Test
+    void aHandRegisteredSerfHealthMakesNoAgent() {
+        inSource("agent/service/register", "{'Name': 'local'}");
+        inSource("catalog/register", """
+                {'Node': 'external', 'Address': '127.0.1.2', 'Service': {'Service': 'web'},
+                 'Check': {'CheckID': 'serfHealth', 'Name': 'Serf Health Status', 'Status': 'passing'}}""");
+        String registered = shown(consul.http());
+
+        assertThat(migrate.verified(options)).contains("and 3 nodes, services and checks");
+        assertThat(shown(store)).contains("serfHealth").isEqualTo(registered);
+        assertThat(store.get(inNamespace("catalog/services")).body()).doesNotContain("local");
+    }
+
+    @Test
     void otherClientsKeepTheirRegistrations() {
         inSource("catalog/register", DATABASE);
         inSource("catalog/register", web("a", 80));
