@@ -1,5 +1,7 @@
 package dev.store.cli.migration;
 
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.gson.JsonObject;
 import dev.store.cli.command.Input;
@@ -135,15 +137,39 @@ final class CatalogPlan {
             throw SourceGuard.otherSource(
                     "the index of its catalog has gone back from " + checkpoint.index() + " to " + index);
         }
+        List<String> unseen = new ArrayList<>();
         for (Pair node : changes) {
             CatalogCheckpoint.Copy copy = checkpoint.nodes().get(node.name());
             if (copy != null
                     && node.source.modifyIndex() <= checkpoint.index()
                     && !Sets.union(copy.certain(), copy.inDoubt()).containsAll(node.source.hashes())) {
-                throw SourceGuard.otherSource(
-                        "its node " + Report.printable(Input.bytes(node.name())) + " is older than the copy");
+                MapDifference<String, JsonObject> difference =
+                        Maps.difference(node.source.entries(), node.store.entries());
+                if (!difference.entriesDiffering().isEmpty()
+                        || difference.entriesOnlyOnLeft().isEmpty()) {
+                    throw SourceGuard.otherSource(
+                            "its node " + Report.printable(Input.bytes(node.name())) + " is older than the copy");
+                }
+                unseen.addAll(difference.entriesOnlyOnLeft().keySet());
             }
         }
+        if (!unseen.isEmpty()) {
+            throw unseenBefore(unseen.get(0));
+        }
+        requireSameNodes();
+    }
+
+    /** Consul shows an entry that ACLs have hidden just like one that a restore has brought back. */
+    private static LocalFailure unseenBefore(String entry) {
+        return new LocalFailure(
+                "MIGRATION_CONFLICT",
+                "the last run did not see the " + Report.printable(Input.bytes(entry))
+                        + ", which is older: this token may read more than that run's, or the source was restored",
+                "The copy in Store was kept. If only the token or its policies have changed, pass --allow-other-source once.",
+                ExitCode.CONFLICT);
+    }
+
+    private void requireSameNodes() {
         int recreated = 0;
         for (Pair node : nodes) {
             CatalogCheckpoint.Copy copy = checkpoint.nodes().get(node.name());

@@ -3,6 +3,8 @@ package dev.store.compat.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.ExternalCommand.Running;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +51,30 @@ abstract class RerunCases extends MigrationFixture {
             target.read(prefix).keySet().forEach(target::delete);
             run(0, command);
             assertThat(target.read(prefix)).isEqualTo(source.read(prefix));
+        }
+    }
+
+    @Test
+    void aTokenThatSeesMoreServicesIsNamedAsACause() throws IOException {
+        ConsulClient source = new ConsulClient(servers.consul, "root");
+        createConsulToken("partial", """
+                session_prefix "" {policy = "read"} \
+                service "consul" {policy = "read"} service "shown" {policy = "read"} \
+                node_prefix "" {policy = "read"}""".replace("\"", "\\\""));
+        Files.writeString(directory.resolve("consul-root"), "root");
+        String command = migrate("consul", "consul/wider/") + " --catalog -n wider";
+        try {
+            for (String service : List.of("shown", "hidden")) {
+                source.send("PUT", "catalog/register", """
+                        {"Node": "wide", "Address": "127.0.1.1", "Service": {"Service": "%s"}}""".formatted(service));
+            }
+            run(0, command.replace("consul-user", "partial"));
+
+            String wider = command.replace("consul-user", "consul-root");
+            assertThat(run(5, wider)).contains("did not see the service", "this token may read more");
+            run(0, wider + " --allow-other-source");
+        } finally {
+            source.send("PUT", "catalog/deregister", "{\"Node\": \"wide\"}");
         }
     }
 }
