@@ -2,6 +2,8 @@ package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
 import dev.store.cli.call.BlockingClient;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -59,11 +61,19 @@ final class ZooKeeperSource implements Source {
     }
 
     private void omit(ByteString key, String reason, Source.Sink sink) {
+        boolean denied = reason.equals(ZnodeScan.UNREADABLE) || reason.equals(ZnodeAcls.HIDDEN);
         if (key.toStringUtf8().equals(root)) {
-            throw server.denied("cannot copy " + root + ": " + reason);
+            String message = "cannot copy " + root + ": " + reason;
+            throw denied
+                    ? server.denied(message)
+                    : new LocalFailure(
+                            "MIGRATION_INCOMPLETE",
+                            message,
+                            "Change that znode, or create it in Store and migrate each child with its own --prefix.",
+                            ExitCode.CONFLICT);
         }
         String explained = reason + " (affects the whole subtree)";
-        if (reason.equals(ZnodeScan.UNREADABLE) || reason.equals(ZnodeAcls.HIDDEN)) {
+        if (denied) {
             sink.hidden(key, explained);
         } else {
             sink.omit(key, explained);

@@ -442,6 +442,18 @@ class MigrationIT extends RerunCases {
     }
 
     @Test
+    void anOversizedZnodeAtThePrefixIsNoProblemOfCredentials() {
+        try (Client source = source("zookeeper")) {
+            source.put("/big", "x".repeat(1_048_515));
+
+            assertThat(run(5, migrate("zookeeper", "/big") + " --allow-incomplete"))
+                    .contains("cannot copy /big", "do not fit", "its own --prefix")
+                    .doesNotContain("credential");
+            source.delete("/big");
+        }
+    }
+
+    @Test
     void namedZnodesExpireInStore() {
         try (Client source = source("zookeeper");
                 Client target = target("zookeeper")) {
