@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.GetACLRequest;
@@ -28,6 +29,9 @@ final class ZnodeScan {
     private static final int GET_DATA = 4;
     private static final int GET_ACL = 6;
     private static final int GET_CHILDREN = 8;
+    private static final int SUFFIX_DIGITS = 10;
+    private static final Pattern SUFFIX = Pattern.compile("[0-9]{" + SUFFIX_DIGITS + "}");
+    private static final int RECENT_CHILDREN = 1_000;
     private static final int BATCH_NODES = 64;
     private static final int BATCH_PATH_CHARACTERS = 8_192;
     /** The bytes that a create request, and each grant in it, needs beyond those of the entry. */
@@ -69,6 +73,21 @@ final class ZnodeScan {
     /** The number of children ever created. The cversion counts creations and deletions, and may have overflowed. */
     private static int sequence(Stat stat) {
         return (stat.getCversion() + stat.getNumChildren()) >>> 1;
+    }
+
+    /**
+     * Whether a counter is at the largest int, which ZooKeeper repeats and Store passes, or beyond it. A Stat lacks the counter's
+     * sign, so only the name of a recent child shows a negative one: -2147483640 reads as 8.
+     */
+    static boolean hasOverflowed(Stat stat, List<String> children) {
+        int shown = sequence(stat);
+        long negated = (1L << 31) - shown;
+        return shown == Integer.MAX_VALUE
+                || children.stream()
+                        .map(name -> name.substring(Math.max(0, name.length() - SUFFIX_DIGITS)))
+                        .filter(SUFFIX.asMatchPredicate())
+                        .mapToLong(Long::parseLong)
+                        .anyMatch(number -> number > shown && Math.abs(number - negated) <= RECENT_CHILDREN);
     }
 
     private static EntryMetadata metadata(Stat stat) {
@@ -125,13 +144,17 @@ final class ZnodeScan {
         List<ACL> acl = connection.read(responses.get(1), new GetACLResponse()).getAcl();
         ByteString value = data.getData() == null ? null : ByteString.copyFrom(data.getData());
         Entry entry = new Entry(key, value, ZnodeAcls.encode(acl), metadata(stat), null);
-        String problem = problem(entry, acl);
+        List<String> children =
+                connection.read(responses.get(2), new GetChildrenResponse()).getChildren();
+        String problem = hasOverflowed(stat, children)
+                ? "its sequence counter has overflowed, so Store would number its children differently"
+                : problem(entry, acl);
         if (problem != null) {
             omitted.accept(key, problem);
             return;
         }
         entries.accept(entry);
-        connection.read(responses.get(2), new GetChildrenResponse()).getChildren().stream()
+        children.stream()
                 .map(name -> child(path, name))
                 .filter(child -> !child.equals("/zookeeper"))
                 .forEach(waiting::push);
