@@ -1,5 +1,6 @@
 package dev.store.server.service.backup;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ final class Catalog {
     private static final Pattern CHANGES = Pattern.compile("changes" + NUMBER.repeat(4));
     private static final Pattern PART = Pattern.compile("part" + NUMBER.repeat(3));
     private static final Pattern PARTIAL_FILE = Pattern.compile(PARTIAL + "(\\d{1,18})-\\d+");
+    private static final Pattern MIXED = Pattern.compile("mixed" + NUMBER.repeat(2));
     private static final Pattern LEDGER_FILE = Pattern.compile("ledger" + NUMBER);
 
     private final NavigableSet<SnapshotName> manifests =
@@ -44,6 +46,7 @@ final class Catalog {
     private final Map<String, Parts> partsByPrefix = new HashMap<>();
     private final Map<String, Long> partialFileTimes = new HashMap<>();
     private final NavigableSet<Long> ledgers = new TreeSet<>();
+    private final List<MixedRange> mixedRanges = new ArrayList<>();
     private final Set<String> emptied = new HashSet<>();
     private long lastIndex = -1;
     private long lastPartIndex = -1;
@@ -83,6 +86,8 @@ final class Catalog {
             partialFileTimes.put(name, number(fields, 1));
         } else if (fields.usePattern(LEDGER_FILE).matches()) {
             ledgers.add(number(fields, 1));
+        } else if (fields.usePattern(MIXED).matches()) {
+            mixedRanges.add(new MixedRange(number(fields, 1), number(fields, 2)));
         }
         forked |= name.equals(FORKED);
     }
@@ -116,6 +121,14 @@ final class Catalog {
     /** Whether an object is too small to be one. A file system that has lost a file's content shows it as empty. */
     boolean isEmptied(String name) {
         return emptied.contains(name);
+    }
+
+    List<MixedRange> mixedRanges() {
+        return mixedRanges;
+    }
+
+    boolean isMixed(long from, long to) {
+        return mixedRanges.stream().anyMatch(range -> range.overlaps(from, to));
     }
 
     boolean isMarkedAsForked() {

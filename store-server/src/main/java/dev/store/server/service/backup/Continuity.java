@@ -47,7 +47,9 @@ final class Continuity {
         }
         List<ChangesName> objects =
                 catalog.changes().stream().filter(object -> !object.isEmpty()).toList();
-        if (source.applied().position().index() < catalog.lastIndex() || hasSecondWriter(archive, objects)) {
+        if (source.applied().position().index() < catalog.lastIndex()
+                || !catalog.mixedRanges().isEmpty()
+                || hasSecondWriter(archive, objects)) {
             return Verdict.FORKED;
         }
         if (known.getHistory().equals(archive.history())
@@ -139,7 +141,7 @@ final class Continuity {
     }
 
     /** Both logs can have the same term. The commands are no part of it, because {@code raft.step-over} removes them. */
-    private static List<Long> identity(@Nullable BackupEntry entry) throws IOException {
+    static List<Long> identity(@Nullable BackupEntry entry) throws IOException {
         return entry == null
                 ? List.of()
                 : List.of(

@@ -41,10 +41,12 @@ final class Coverage {
         this.timeline = Timeline.of(marks, ledger, nowMs);
         this.snapshots = catalog.snapshots().stream()
                 .filter(snapshot -> catalog.missingPart(snapshot).isEmpty()
+                        && !catalog.isMixed(snapshot.index(), snapshot.index())
                         && snapshot.objects().allMatch(this::isUsable))
                 .toList();
         this.changes = catalog.changes().stream()
-                .filter(object -> !object.isEmpty() && isUsable(object.name()))
+                .filter(object ->
+                        !object.isEmpty() && isUsable(object.name()) && !catalog.isMixed(object.first(), object.last()))
                 .toList();
         findWindows(marks);
     }
@@ -242,6 +244,9 @@ final class Coverage {
     /** All that is wrong, for a listing. */
     List<String> problems() {
         return Stream.of(
+                        Failures.first(catalog.mixedRanges().stream()
+                                .map(MixedRange::describe)
+                                .toList()),
                         Failures.first(damage()),
                         Failures.first(gaps()),
                         brokenEnd().stream().toList())

@@ -71,6 +71,7 @@ final class OwnHistory {
                                 : Optional.empty();
                 };
         if (obstacle.isPresent()) {
+            recordMix(archive, catalog);
             branch(archive.history(), obstacle.get());
             return false;
         }
@@ -124,6 +125,15 @@ final class OwnHistory {
         Catalog catalog = archive.catalog();
         term.awaitAcknowledgedWrites();
         return catalog;
+    }
+
+    /** No leader checks a history again after it was left, so this is the last chance to keep its listing true. */
+    private static void recordMix(Archive archive, Catalog catalog) throws IOException {
+        Optional<MixedRange> mixed = MixedRange.find(archive, catalog);
+        if (mixed.isPresent() && !catalog.mixedRanges().contains(mixed.get())) {
+            LOG.warn("backup: {}: {}", archive.history(), mixed.get().describe());
+            archive.write(mixed.get().name(), new byte[0]);
+        }
     }
 
     private void branch(String from, String reason) throws IOException {

@@ -137,6 +137,7 @@ public final class Replay {
         long start = state.applied().index();
         long end = time == null ? window.lastIndex() : time.lastIndex();
         long reached = start;
+        BackupChanges previous = null;
         BackupException failure = BackupException.damaged(archive.history() + ": its changes end too early");
         for (ChangesName object : window.changes()) {
             if (state.revision() >= revision || reached >= end || object.first() > reached + 1) {
@@ -158,9 +159,16 @@ public final class Replay {
                 failure = BackupException.damaged(Failures.describe(e));
                 continue;
             }
-            if (!apply(state, object, BackupChanges.parseFrom(content))) {
+            BackupChanges changes = BackupChanges.parseFrom(content);
+            // Both clusters may have stopped before a leader could record the mix.
+            if (previous != null && MixedRange.contradict(previous, changes, object.first(), reached)) {
+                throw BackupException.damaged(archive.history() + ": "
+                        + new MixedRange(object.first(), reached).describe() + "; restore an earlier moment");
+            }
+            if (!apply(state, object, changes)) {
                 return;
             }
+            previous = changes;
             reached = object.last();
         }
         if (time == null ? state.revision() < revision : reached < end) {
