@@ -1,5 +1,6 @@
 package dev.store.server.service.backup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.v1.BackupReport;
 import dev.store.raft.v1.BackupPosition;
 import dev.store.server.core.metrics.MetricsCollector;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,9 +50,15 @@ final class BackupStatus {
     private volatile long progressNanos;
 
     // These fields describe the current role.
-    private volatile BackupReport report = BackupReport.getDefaultInstance();
+    @GuardedBy("this")
+    private BackupReport report = BackupReport.getDefaultInstance();
+
     private volatile BackupPosition published = BackupPosition.getDefaultInstance();
     private volatile List<String> notes = List.of();
+
+    /** The wall clock less the monotonic one, as of the times in the report. */
+    @GuardedBy("this")
+    private long clockOffsetMs;
 
     /** The damage in the last listing, which is counted already. */
     private Set<String> knownDamage = Set.of();
@@ -61,12 +69,23 @@ final class BackupStatus {
         this.progressNanos = clock.nanos();
     }
 
-    BackupReport report() {
+    /** The times of checks move with a jump of the wall clock, so that their age stays true. */
+    synchronized BackupReport report() {
+        long jumpMs = clock.millis() - clock.nanos() / 1_000_000 - clockOffsetMs;
+        if (Math.abs(jumpMs) > Timeline.SKEW_MS) {
+            clockOffsetMs += jumpMs;
+            LongUnaryOperator moved = timeMs -> timeMs == 0 ? 0 : timeMs + jumpMs;
+            report = report.toBuilder()
+                    .setLatestCheckedMs(moved.applyAsLong(report.getLatestCheckedMs()))
+                    .setAllCheckedMs(moved.applyAsLong(report.getAllCheckedMs()))
+                    .setTargetCheckedMs(moved.applyAsLong(report.getTargetCheckedMs()))
+                    .build();
+        }
         return report;
     }
 
     synchronized void update(UnaryOperator<BackupReport.Builder> change) {
-        report = change.apply(report.toBuilder()).build();
+        report = change.apply(report().toBuilder()).build();
     }
 
     /** The position for the other voters; an empty message unless this member leads and has saved an object. */
@@ -100,7 +119,7 @@ final class BackupStatus {
                 .forEach(this::damaged);
         knownDamage = Set.copyOf(damage);
         List<String> found = Failures.first(coverage.gaps());
-        found.stream().filter(gap -> !report.getGapsList().contains(gap)).forEach(gap -> LOG.warn("backup: {}", gap));
+        found.stream().filter(gap -> !report().getGapsList().contains(gap)).forEach(gap -> LOG.warn("backup: {}", gap));
         update(changed -> changed.clearGaps().addAllGaps(found));
         notes = Stream.concat(
                         coverage
@@ -188,11 +207,11 @@ final class BackupStatus {
                 .gauge(
                         "store_backup_last_check_timestamp_seconds",
                         "When this member, as the leader, last finished rereading the continuous backup; 0 if it has not.",
-                        report.getAllCheckedMs() / 1e3)
+                        report().getAllCheckedMs() / 1e3)
                 .gauge(
                         "store_backup_incomplete",
                         "1 if this member leads, and some revisions within the retention cannot be restored.",
-                        report.getGapsCount() > 0)
+                        report().getGapsCount() > 0)
                 .counter(
                         "store_backup_damage",
                         "Times that this member found damaged or missing objects in the continuous backup.",

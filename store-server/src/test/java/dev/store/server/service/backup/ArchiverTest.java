@@ -122,6 +122,21 @@ class ArchiverTest {
     }
 
     @Test
+    void theAgeOfACheckOutlastsAJumpOfTheClock() throws IOException {
+        time.errorMs = Duration.ofDays(30).toMillis();
+        start(Map.of());
+        backup.awaitCheck();
+        long allAgeMs = time.millis() - backup.status().report().getAllCheckedMs();
+        long latestAgeMs = time.millis() - backup.status().report().getLatestCheckedMs();
+
+        for (int days : List.of(0, -30, 30)) {
+            time.errorMs = Duration.ofDays(days).toMillis();
+            assertThat(backup.status().report().getAllCheckedMs()).isEqualTo(time.millis() - allAgeMs);
+            assertThat(backup.status().report().getLatestCheckedMs()).isEqualTo(time.millis() - latestAgeMs);
+        }
+    }
+
+    @Test
     void retentionKeepsTheLastIntactSnapshot() throws IOException {
         start(Map.of("backup.retention", "1m", "backup.keep-snapshots", "1"));
         backup.archiver.saveNow(false);
