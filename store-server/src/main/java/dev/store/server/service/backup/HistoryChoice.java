@@ -77,7 +77,23 @@ record HistoryChoice(List<Coverage> histories, Moment moment) {
                 ? BackupException.damaged("the newest changes cannot be restored; give --at a revision:" + contents())
                 : new BackupException(
                         BackupException.Kind.BACKUP_NOT_FOUND,
-                        "the backup does not cover " + moment.describe() + "; it has:" + contents());
+                        "the backup does not cover " + moment.describe() + "; it has:" + contents() + parentAdvice());
+    }
+
+    /** A revision does not lead from a branch to its parent, as a time does. */
+    private String parentAdvice() {
+        Coverage history = histories.get(0);
+        String parent = history.ledger().getParent();
+        boolean beforeBranch = histories.size() == 1
+                && !moment.isTime()
+                && Histories.branch(history.history()) > 1
+                && !parent.isEmpty()
+                && history.windows().stream()
+                        .allMatch(window -> moment.revision() < window.oldest().revision());
+        return beforeBranch
+                ? "\nIts parent can have other writes at that revision. To restore from the parent, pass --from "
+                        + parent + ". A partial restore also finds it if --at is a time."
+                : "";
     }
 
     /** Describes the histories, each line after a line break. */

@@ -343,6 +343,10 @@ class ArchiverTest {
 
             assertThat(old.history()).isEqualTo(backup.history() + ".2");
             assertThat(windows()).containsExactly("1-4", "10-10");
+            assertThatThrownBy(() -> old.backups().findOwn(old.history(), "", "store", Moment.ofRevision(2)))
+                    .hasMessageContainingAll("does not cover", "pass --from " + backup.history() + ".", "a time");
+            assertThat(backup.restore(old.backups().find(backup.history(), Moment.ofRevision(2))))
+                    .isEqualTo(2);
             assertThatThrownBy(() -> backup.restore("4")).hasMessageContaining("several histories");
             assertThat(backup.restore(backup.backups().find(backup.history(), Moment.parse("latest"))))
                     .isEqualTo(4);
