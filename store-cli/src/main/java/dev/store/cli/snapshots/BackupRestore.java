@@ -91,6 +91,9 @@ final class BackupRestore extends CallCommand {
             String others = String.join(", ", tool.result("others").lines().toList());
             context.println("restored " + title(tool) + " into " + tool.result("data") + " for member "
                     + tool.result("member"));
+            if (at.strip().equals("latest")) {
+                context.println(end(tool));
+            }
             context.println(
                     others.isEmpty()
                             ? "cluster.members names no other node, so this one starts as a single-node cluster."
@@ -144,6 +147,14 @@ final class BackupRestore extends CallCommand {
         long timeMs = Long.parseLong(tool.result("time"));
         return "revision " + tool.revision() + (timeMs == 0 ? "" : " (" + BackupList.time(timeMs) + ")") + " of "
                 + tool.result("history");
+    }
+
+    /** Says how far the target reaches, because nothing in it shows whether the cluster came further. */
+    static String end(SnapshotToolRun tool) {
+        long timeMs = Long.parseLong(tool.result("end"));
+        return "The backup ends at revision " + tool.result("end-revision")
+                + (timeMs == 0 ? "" : ", saved at " + BackupList.time(timeMs))
+                + ". It cannot show whether the cluster had later writes.";
     }
 
     private static Json fields(SnapshotToolRun tool) {

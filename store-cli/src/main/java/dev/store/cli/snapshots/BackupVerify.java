@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
         header = "Prove that the backup can be restored, with its secrets.",
         description = {
             "Reads every object, restores one moment into TMPDIR, decrypts its secret entries, and deletes the result. It uploads nothing, and needs no cluster.",
+            "Objects that were deleted from the end of a backup leave no trace, so it prints where the backup ends. Use --max-age to require a recent end.",
             "Exits with 1 if the backup is damaged or has a gap, and with 9 if a secret cannot be decrypted."
         },
         footer = {"", "Examples:", "  store backup verify --config /etc/store/store.yaml"})
@@ -42,7 +43,8 @@ final class BackupVerify extends OfflineCommand {
             names = "--max-age",
             paramLabel = "DURATION",
             order = 5,
-            description = "Exit with 1 if the backup ends longer ago than this. Default: only warn after 15m.")
+            description =
+                    "Exit with 1 if the backup ends longer ago than this, or in the future. Default: only warn after 15m.")
     @Nullable
     String maxAge;
 
@@ -92,6 +94,7 @@ final class BackupVerify extends OfflineCommand {
             context.println("verified: read " + objects + " objects (" + Text.bytes(bytes) + "), restored "
                     + BackupRestore.title(tool) + ", and decrypted "
                     + Text.count(secrets, "secret entry", "secret entries"));
+            context.println(BackupRestore.end(tool));
             return ExitCode.OK;
         }
     }

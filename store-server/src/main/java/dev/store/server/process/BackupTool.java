@@ -144,10 +144,6 @@ final class BackupTool implements Progress {
             verification.problems().forEach(problem -> add("problems", problem));
         });
         windows.forEach(this::addWindow);
-        result.setProperty(
-                "end",
-                Long.toString(
-                        windows.stream().mapToLong(Backups.Summary::toMs).max().orElse(0)));
         try (Keyspace state = rebuild(replay, scratch);
                 KeyspaceView view = state.view()) {
             checkSecrets(state, true);
@@ -223,6 +219,8 @@ final class BackupTool implements Progress {
         result.setProperty("foreign", Boolean.toString(foreign));
         result.setProperty("cluster", Long.toString(rebuilt.clusterId()));
         result.setProperty("revision", Long.toString(rebuilt.state().revision()));
+        result.setProperty("end", Long.toString(replay.endMs()));
+        result.setProperty("end-revision", Long.toString(replay.endRevision()));
         result.setProperty("time", Long.toString(rebuilt.timeMs()));
         return rebuilt.state();
     }

@@ -66,6 +66,16 @@ public final class Replay {
         return history.isRecent();
     }
 
+    /** The last time that the history can restore; 0 if it has no trusted one. */
+    public long endMs() {
+        return history.windows().stream().mapToLong(Window::lastTimeMs).reduce(window.lastTimeMs(), Math::max);
+    }
+
+    /** The last revision that the history can restore. */
+    public long endRevision() {
+        return history.windows().stream().mapToLong(Window::lastRevision).reduce(window.lastRevision(), Math::max);
+    }
+
     /** The highest revision that the history mentions, whether or not it can be restored. */
     public long highestRevision() {
         return history.catalog().marks().stream()

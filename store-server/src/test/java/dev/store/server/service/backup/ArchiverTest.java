@@ -327,6 +327,19 @@ class ArchiverTest {
     }
 
     @Test
+    void aBackupThatHasLostItsEndNamesTheEndThatIsLeft() throws IOException {
+        start(Map.of());
+        long lostMs = backup.backups().list().get(0).toMs();
+        target.objects.remove(last("changes-3-3-.*"));
+
+        for (String moment : List.of("latest", "2")) {
+            Replay replay = backup.backups().verify("store", Moment.parse(moment), result -> {});
+            assertThat(replay.endRevision()).isEqualTo(3);
+            assertThat(replay.endMs()).isPositive().isLessThan(lostMs);
+        }
+    }
+
+    @Test
     void aClusterOnOldDisksBeginsANewHistoryAndLeavesTheNewerWrites() throws IOException {
         start(Map.of());
         try (SimulatedBackup old = new SimulatedBackup(

@@ -78,7 +78,9 @@ class BackupChecksIT {
         run(0, "backup now");
         node.terminate(Await.TIMEOUT);
         List<Path> saved = objects();
-        assertThat(run(0, "backup verify" + config)).contains("verified", "decrypted 1 secret entry");
+        assertThat(run(0, "backup verify" + config))
+                .contains("verified", "decrypted 1 secret entry")
+                .containsPattern("(?s)restored revision (\\d+) .*The backup ends at revision \\1, saved at 2");
 
         assertThat(run(1, "backup verify --max-age 1ms" + config)).contains("has nothing after");
         MasterKeyFile.add(directory.resolve("other"));
