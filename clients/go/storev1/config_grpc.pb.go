@@ -117,7 +117,7 @@ type ConfigClient interface {
 	// the request.
 	Receipts(ctx context.Context, in *ConfigReceiptsRequest, opts ...grpc.CallOption) (*ConfigReceiptsResponse, error)
 	// Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
-	// in order, without gaps or duplicates.
+	// in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
 	Subscribe(ctx context.Context, opts ...grpc.CallOption) (Config_SubscribeClient, error)
 	// Acknowledges or rejects a version for a subscriber that cannot write to its stream, as with the JSON API. Any member
 	// accepts the call. Fails with INVALID_ARGUMENT unless a stream of the same principal and instance id has the entry.
@@ -429,7 +429,7 @@ type ConfigServer interface {
 	// the request.
 	Receipts(context.Context, *ConfigReceiptsRequest) (*ConfigReceiptsResponse, error)
 	// Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
-	// in order, without gaps or duplicates.
+	// in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
 	Subscribe(Config_SubscribeServer) error
 	// Acknowledges or rejects a version for a subscriber that cannot write to its stream, as with the JSON API. Any member
 	// accepts the call. Fails with INVALID_ARGUMENT unless a stream of the same principal and instance id has the entry.

@@ -197,6 +197,8 @@ class ConfigEntry(google.protobuf.message.Message):
     MASKED_FIELD_NUMBER: builtins.int
     TEXT_TYPE_FIELD_NUMBER: builtins.int
     GUESSED_TYPE_FIELD_NUMBER: builtins.int
+    RESOLUTION_FIELD_NUMBER: builtins.int
+    USES_GRAY_FIELD_NUMBER: builtins.int
     REVIEW_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
@@ -246,13 +248,22 @@ class ConfigEntry(google.protobuf.message.Message):
     def canary_steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigCanaryStep]:
         """The steps of the version's canary release after its start, oldest first. Beyond 16 KiB, the oldest are deleted."""
     secret: builtins.bool
-    """True if the version is secret: its content is stored encrypted, and reading it needs the action REVEAL."""
+    """True if the version is secret: its content is stored encrypted, and reading it needs the action REVEAL. With
+    `resolve`, also true if a placeholder used a secret entry.
+    """
     masked: builtins.bool
     """True if the content, checksum and size of a secret version are withheld. Get and Subscribe return them."""
     text_type: global___ConfigType.ValueType
     """INI or DOTENV if the content has that format; otherwise TEXT."""
     guessed_type: global___ConfigType.ValueType
     """INI or DOTENV if the entry's format was only guessed, whether or not this version is well-formed; otherwise TEXT."""
+    resolution: builtins.str
+    """Only with `resolve`: identifies the versions of the other entries that the placeholders used; empty if they used
+    none. Equal `version` and `resolution` mean equal content, on every member. The value is opaque, has at most 32768
+    ASCII characters, and says nothing about secret values. Members that ignore ConfigSubscription.resolve never set it.
+    """
+    uses_gray: builtins.bool
+    """Only with `resolve`: true if a placeholder used a canary version of another entry."""
     @property
     def review(self) -> global___ConfigReview:
         """Set if the version was approved, or overrode an approval rule."""
@@ -285,10 +296,12 @@ class ConfigEntry(google.protobuf.message.Message):
         masked: builtins.bool = ...,
         text_type: global___ConfigType.ValueType = ...,
         guessed_type: global___ConfigType.ValueType = ...,
+        resolution: builtins.str = ...,
+        uses_gray: builtins.bool = ...,
         review: global___ConfigReview | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "key", b"key", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "principal", b"principal", "published_at_ms", b"published_at_ms", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "principal", b"principal", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
 
 global___ConfigEntry = ConfigEntry
@@ -2249,7 +2262,9 @@ global___ConfigReceiptsResponse = ConfigReceiptsResponse
 
 @typing_extensions.final
 class ConfigReceipt(google.protobuf.message.Message):
-    """The rollout status of one subscriber."""
+    """The rollout status of one subscriber. A subscriber with `resolve` also appears for each entry that its placeholders
+    use, with the versions of that entry.
+    """
 
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
@@ -2267,11 +2282,15 @@ class ConfigReceipt(google.protobuf.message.Message):
     sent_version: builtins.int
     """The version that was last sent to the subscriber; 0 if none."""
     running_version: builtins.int
-    """The version that the subscriber last acknowledged as running; 0 if none."""
+    """The version that the subscriber last acknowledged as running; 0 if none. Also 0 if the subscriber runs its target
+    version with outdated values in its placeholders.
+    """
     acknowledged_at_ms: builtins.int
     """When the server received that acknowledgement, in ms since 1970."""
     failure: builtins.str
-    """The subscriber's error message if it could not apply the sent version; otherwise empty."""
+    """The subscriber's error message if it could not apply the sent version, or a note that its placeholders cannot be
+    resolved; otherwise empty. A fixed text replaces a message that could quote a secret.
+    """
     meant_version: builtins.int
     """The target version, which the subscriber should run now; 0 if the entry does not exist for it."""
     def __init__(
@@ -2329,6 +2348,7 @@ class ConfigSubscription(google.protobuf.message.Message):
     AT_LEAST_REVISION_FIELD_NUMBER: builtins.int
     SERIALIZABLE_FIELD_NUMBER: builtins.int
     ACCEPT_GZIP_FIELD_NUMBER: builtins.int
+    RESOLVE_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
@@ -2355,6 +2375,22 @@ class ConfigSubscription(google.protobuf.message.Message):
     """
     accept_gzip: builtins.bool
     """The subscriber understands ConfigChange.gzip."""
+    resolve: builtins.bool
+    """Resolves placeholders, as Get does with `resolve` and with `instance` as `seen_by`: with the subscriber's permissions,
+    and with its canary versions of all entries. The member sends an entry again whenever an entry that it uses, directly
+    or not, changes, appears or is deleted. It sends the current state, so it can skip versions that were replaced
+    meanwhile, whatever the `kind`. All entries that one revision affects arrive in one message, up to 1 MiB. A client
+    must follow these rules:
+
+    1. Identify a delivery by `entry.version` and `entry.resolution` together. The same version with another resolution
+       is a change. A pair that the client already has is no change, but the client acknowledges it again.
+    2. Copy both into ConfigAck and ConfigKnown. Acknowledge only the subscribed entry; the member derives the rollout
+       status of the used entries, and counts a rejection against their canary releases.
+    3. Handle ConfigChange.unresolved.
+    4. Treat an entry with `secret` as a secret, in caches, logs and rejections. Never take a cached entry that was not
+       resolved for a resolved one, or the reverse.
+    5. Check ConfigSubscribeResponse.resolved, because an older member ignores this field.
+    """
     def __init__(
         self,
         *,
@@ -2367,9 +2403,10 @@ class ConfigSubscription(google.protobuf.message.Message):
         at_least_revision: builtins.int = ...,
         serializable: builtins.bool = ...,
         accept_gzip: builtins.bool = ...,
+        resolve: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["instance", b"instance"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "serializable", b"serializable", "with_json", b"with_json"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "resolve", b"resolve", "serializable", b"serializable", "with_json", b"with_json"]) -> None: ...
 
 global___ConfigSubscription = ConfigSubscription
 
@@ -2379,17 +2416,21 @@ class ConfigKnown(google.protobuf.message.Message):
 
     KEY_FIELD_NUMBER: builtins.int
     VERSION_FIELD_NUMBER: builtins.int
+    RESOLUTION_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
+    resolution: builtins.str
+    """With `resolve`: `entry.resolution`. Name the last change that was received, even if it was rejected or unresolved."""
     def __init__(
         self,
         *,
         key: global___ConfigKey | None = ...,
         version: builtins.int = ...,
+        resolution: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "resolution", b"resolution", "version", b"version"]) -> None: ...
 
 global___ConfigKnown = ConfigKnown
 
@@ -2400,20 +2441,26 @@ class ConfigAck(google.protobuf.message.Message):
     KEY_FIELD_NUMBER: builtins.int
     VERSION_FIELD_NUMBER: builtins.int
     FAILURE_FIELD_NUMBER: builtins.int
+    RESOLUTION_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
     failure: builtins.str
     """Why the version could not be applied, at most 1024 characters; empty on success."""
+    resolution: builtins.str
+    """With `resolve`: `entry.resolution` of the delivery that is meant. On a new stream, acknowledge the running delivery
+    before you repeat a rejection, so that the member can tell which of the used entries differ between them.
+    """
     def __init__(
         self,
         *,
         key: global___ConfigKey | None = ...,
         version: builtins.int = ...,
         failure: builtins.str = ...,
+        resolution: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["failure", b"failure", "key", b"key", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["failure", b"failure", "key", b"key", "resolution", b"resolution", "version", b"version"]) -> None: ...
 
 global___ConfigAck = ConfigAck
 
@@ -2503,6 +2550,7 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
     CHANGES_FIELD_NUMBER: builtins.int
     IN_STEP_FIELD_NUMBER: builtins.int
     ACK_DELAY_MS_FIELD_NUMBER: builtins.int
+    RESOLVED_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader:
         """The revision that the subscriber has reached with this message."""
@@ -2517,6 +2565,12 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
     """A member with many subscribers asks them to delay a successful acknowledgement by half of this time to all of it, so
     that it can deliver the version to the others first. At most 1,000. Send a rejection at once.
     """
+    resolved: builtins.bool
+    """True in every message of a subscription with `resolve`. If it is false there, the member is older and sends entries
+    as they are stored. An entry whose content lacks `${` is then valid as it is. Any other entry, including one in
+    `known`, must not reach the application: read it with Get (`resolve` and `seen_by`), or use another member. An older
+    member does not report changes of the used entries.
+    """
     def __init__(
         self,
         *,
@@ -2524,9 +2578,10 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
         changes: collections.abc.Iterable[global___ConfigChange] | None = ...,
         in_step: builtins.bool = ...,
         ack_delay_ms: builtins.int = ...,
+        resolved: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step", "resolved", b"resolved"]) -> None: ...
 
 global___ConfigSubscribeResponse = ConfigSubscribeResponse
 
@@ -2537,6 +2592,7 @@ class ConfigChange(google.protobuf.message.Message):
     ENTRY_FIELD_NUMBER: builtins.int
     KIND_FIELD_NUMBER: builtins.int
     GZIP_FIELD_NUMBER: builtins.int
+    UNRESOLVED_FIELD_NUMBER: builtins.int
     @property
     def entry(self) -> global___ConfigEntry: ...
     kind: global___ConfigChangeKind.ValueType
@@ -2545,14 +2601,47 @@ class ConfigChange(google.protobuf.message.Message):
     """Only with `accept_gzip`, for a large entry: a serialized ConfigEntry, compressed with gzip, that replaces `entry`.
     `entry` then has only the key and the version.
     """
+    @property
+    def unresolved(self) -> global___ConfigUnresolved:
+        """Only with `resolve`: set if the placeholders of this version cannot be resolved. `entry` then has only the key, the
+        version and a resolution that no successful delivery has. This is neither content nor a deletion. The client keeps
+        its last good value, also in its cache, and tells the application why. Without such a value, the entry has failed to
+        load; it is not absent. The client sends no acknowledgement for this change, because the member itself records it as a
+        rejection. The stream continues. The member repeats the error on each new stream, and sends the entry as soon as it
+        can be resolved, even if the result is the last good value.
+        """
     def __init__(
         self,
         *,
         entry: global___ConfigEntry | None = ...,
         kind: global___ConfigChangeKind.ValueType = ...,
         gzip: builtins.bytes = ...,
+        unresolved: global___ConfigUnresolved | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "gzip", b"gzip", "kind", b"kind"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_unresolved", b"_unresolved", "entry", b"entry", "unresolved", b"unresolved"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_unresolved", b"_unresolved", "entry", b"entry", "gzip", b"gzip", "kind", b"kind", "unresolved", b"unresolved"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_unresolved", b"_unresolved"]) -> typing_extensions.Literal["unresolved"] | None: ...
 
 global___ConfigChange = ConfigChange
+
+@typing_extensions.final
+class ConfigUnresolved(google.protobuf.message.Message):
+    """Why the placeholders of an entry cannot be resolved for a subscriber."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    CODE_FIELD_NUMBER: builtins.int
+    MESSAGE_FIELD_NUMBER: builtins.int
+    code: builtins.str
+    """The error code that Get would return: PLACEHOLDER_UNRESOLVED or PERMISSION_DENIED."""
+    message: builtins.str
+    """The error message. It never quotes secret content."""
+    def __init__(
+        self,
+        *,
+        code: builtins.str = ...,
+        message: builtins.str = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["code", b"code", "message", b"message"]) -> None: ...
+
+global___ConfigUnresolved = ConfigUnresolved

@@ -296,7 +296,7 @@ class ConfigServicer(object):
 
     def Subscribe(self, request_iterator, context):
         """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
-        in order, without gaps or duplicates.
+        in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -154,7 +154,7 @@ class ConfigStub:
         store_client.v1.config_pb2.ConfigSubscribeResponse,
     ]
     """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
-    in order, without gaps or duplicates.
+    in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
     """
     Acknowledge: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigAcknowledgeRequest,
@@ -352,7 +352,7 @@ class ConfigServicer(metaclass=abc.ABCMeta):
         context: grpc.ServicerContext,
     ) -> collections.abc.Iterator[store_client.v1.config_pb2.ConfigSubscribeResponse]:
         """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
-        in order, without gaps or duplicates.
+        in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
         """
     @abc.abstractmethod
     def Acknowledge(
