@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.server.core.spring.Property;
+import dev.store.server.core.spring.SecretMarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +35,12 @@ record SpringResponses(
      *
      * @param emptyGroups the groups that had no document for the application
      */
-    record Response(MediaType type, HttpData body, List<String> emptyGroups) {}
+    record Response(MediaType type, HttpData body, List<String> emptyGroups) {
+        Response {
+            byte[] bytes = body.array();
+            body = HttpData.wrap(bytes, 0, SecretMarks.unmark(bytes));
+        }
+    }
 
     Response compute(SpringEntrySource entries) {
         ResponseBudget budget = entries.budget();

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigDiffResponse;
 import dev.store.api.v1.ConfigEntry;
@@ -155,7 +154,7 @@ final class ConfigReads {
             throw new StoreException(
                     e.code(),
                     "a placeholder in " + name + " cannot be replaced; " + SecretErrors.WITHHELD
-                            + " (expected: existing values that you may read; write $${ for a literal ${)");
+                            + " (expected: existing values that you may read; write $${a/b} for a literal ${a/b})");
         }
     }
 
@@ -177,8 +176,7 @@ final class ConfigReads {
             result.setSecret(true);
             return context.secrets().reveal(caller, GET, stored, other, found);
         });
-        ByteString content = ByteString.copyFromUtf8(placeholders.resolve(
-                name, ConfigTypes.of(entry), entry.getContent().toStringUtf8()));
+        ByteString content = ByteString.copyFromUtf8(placeholders.readBy(caller).resolve(name, entry));
         return result.setContent(content)
                 .setSizeBytes(content.size())
                 .setChecksum(Publication.sha256(content))

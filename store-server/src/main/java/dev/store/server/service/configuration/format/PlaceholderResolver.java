@@ -7,6 +7,8 @@ import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
+import dev.store.raft.Caller;
+import dev.store.server.core.spring.SecretMarks;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.ArrayList;
@@ -14,24 +16,32 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces placeholders in content with values from other entries: {@code ${group/name:key}} and {@code ${group/name}}.
  *
  * <p>A placeholder must contain a '/', so ${HOME} and similar variables of other tools are left alone. Two dollar signs
- * before a brace are an escape for one, so $${a/b} becomes ${a/b}. Values are escaped for the format of the content;
- * see {@link Quoting}.
+ * before a brace are an escape for one, so $${a/b} becomes ${a/b}; {@link #keepsDollars} has the exceptions. Values are
+ * escaped for the format of the content; see {@link Quoting}.
  */
 public final class PlaceholderResolver {
     /** The limit on the content that one instance caches, in bytes. */
     private static final long MAX_READ_BYTES = 4L << 20;
+
+    /** The names that Docker Compose gives its files, with an optional key of a placeholder. */
+    private static final Pattern COMPOSE_FILE = Pattern.compile("[^/]*/(docker-)?compose([.-][^:]*)?\\.ya?ml(:.*)?");
 
     private final String namespace;
     private final Function<EntryName, @Nullable ConfigEntry> entries;
     private final Map<EntryName, Text> read = new HashMap<>();
     private long readBytes;
     private int count;
+    private boolean marksSecrets;
+
+    /** Whether the entry that is being resolved is secret. The content of other secret entries is never scanned. */
+    private boolean secret;
 
     /** The content of a referenced entry, and its lazily parsed tree. */
     private static final class Text {
@@ -59,8 +69,19 @@ public final class PlaceholderResolver {
         this.entries = entries;
     }
 
-    /** The content of an entry with all placeholders replaced. */
-    public String resolve(EntryName name, ConfigType type, String content) {
+    /** Resolves for a reader. The Spring adapter gets the values of secrets with {@link SecretMarks}. */
+    public PlaceholderResolver readBy(Caller caller) {
+        marksSecrets = caller.via().equals(SecretMarks.VIA);
+        return this;
+    }
+
+    /** The content of a version with all placeholders replaced. */
+    public String resolve(EntryName name, ConfigEntry version) {
+        secret = version.getSecret();
+        return resolve(name, ConfigTypes.of(version), version.getContent().toStringUtf8());
+    }
+
+    String resolve(EntryName name, ConfigType type, String content) {
         List<String> chain = new ArrayList<>();
         chain.add(name.toString());
         return replace(content, type, chain);
@@ -89,18 +110,22 @@ public final class PlaceholderResolver {
     private String replace(String text, Quoting quoting, List<String> chain) {
         int next = text.indexOf("${");
         StringBuilder result = new StringBuilder(text.length() + 64);
+        int lastBrace = text.lastIndexOf('}');
         int done = 0;
         while (next >= 0) {
             int dollars = 1;
             while (next - dollars >= done && text.charAt(next - dollars) == '$') {
                 dollars++;
             }
+            boolean reference = next < lastBrace && namesEntry(text, next);
+            boolean kept =
+                    !reference && keepsDollars(chain.get(chain.size() - 1), secret && chain.size() == 1, dollars);
             // Each pair of dollar signs becomes one. An unpaired one starts a placeholder.
-            result.append(text, done, next + 1 - dollars).append("$".repeat(dollars / 2));
-            int end = dollars % 2 == 0 ? -1 : text.indexOf('}', next + 2);
-            String reference = end < 0 ? "" : text.substring(next + 2, end);
-            if (reference.indexOf('/') > 0 && isReference(reference)) {
-                result.append(written(quoting, next, end + 1, reference, chain));
+            result.append(text, done, next + 1 - dollars)
+                    .append("$".repeat(kept ? dollars - dollars % 2 : dollars / 2));
+            if (reference && dollars % 2 == 1) {
+                int end = text.indexOf('}', next);
+                result.append(written(quoting, next, end + 1, text.substring(next + 2, end), chain));
                 done = end + 1;
             } else {
                 result.append(dollars % 2 == 0 ? "{" : "${");
@@ -124,20 +149,31 @@ public final class PlaceholderResolver {
         return written;
     }
 
-    /** Whether the text before the key has the form of an entry name. */
-    private static boolean isReference(String reference) {
-        int colon = reference.indexOf(':');
-        String entry = colon < 0 ? reference : reference.substring(0, colon);
+    /**
+     * Whether dollar signs stay as written before a brace that opens no placeholder of Store. In general they do not, because stored
+     * entries rely on that escape. It only gives wrong results in a secret, whose values arrive unchanged through a placeholder, and
+     * in a Compose file, where two dollar signs are Compose's own escape.
+     */
+    static boolean keepsDollars(String entry, boolean secret, int dollars) {
+        return secret || (dollars == 2 && COMPOSE_FILE.matcher(entry).matches());
+    }
+
+    /** Whether the dollar sign and the brace at {@code start} are followed by the name of an entry. */
+    static boolean namesEntry(String text, int start) {
+        int from = start + 2;
+        int limit = Math.min(text.length(), from + 2 * Limits.CONFIG_NAME_CHARACTERS + 2);
         int slashes = 0;
-        for (int i = 0; i < entry.length(); i++) {
-            char c = entry.charAt(i);
-            if (c == '/') {
+        for (int i = from; i < limit; i++) {
+            char c = text.charAt(i);
+            if (c == ':' || c == '}') {
+                return slashes == 1;
+            } else if (c == '/' && i > from) {
                 slashes++;
             } else if (!ConfigRequests.nameCharacter(c)) {
                 return false;
             }
         }
-        return slashes == 1 && entry.length() <= 2 * Limits.CONFIG_NAME_CHARACTERS + 1;
+        return false;
     }
 
     private Quoting.Value value(String reference, List<String> chain) {
@@ -165,9 +201,10 @@ public final class PlaceholderResolver {
                 : node != null && node.isContainerNode() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
         chain.add(reference);
         // A password is inserted as it is, even if it looks like a placeholder.
-        String value = target.entry.getSecret() ? raw : replace(raw, type, chain);
+        boolean verbatim = target.entry.getSecret();
+        String value = !verbatim ? replace(raw, type, chain) : marksSecrets ? SecretMarks.mark(raw) : raw;
         chain.remove(chain.size() - 1);
-        return new Quoting.Value(value, whole);
+        return new Quoting.Value(value, whole, verbatim && (node == null || node.isTextual()));
     }
 
     private Text target(String reference, String entry, List<String> chain) {

@@ -14,8 +14,9 @@ interface Quoting {
      * @param text the value
      * @param wholeOf the type of the referenced entry if the value is its whole content; null if it is the value of a
      *     key
+     * @param secretString whether it is a string from a secret entry, which no parser may spell differently
      */
-    record Value(String text, @Nullable ConfigType wholeOf) {}
+    record Value(String text, @Nullable ConfigType wholeOf, boolean secretString) {}
 
     /**
      * Returns the escaped value, or null if it cannot be represented at this position.

@@ -58,6 +58,15 @@ public final class SpringCompatibilityCheck {
         }
     }
 
+    /** Whether Spring gives an application the characters of an unquoted scalar. */
+    static boolean keepsText(String text) {
+        try {
+            return text.equals(String.valueOf(Yaml11.plain(text)));
+        } catch (UnreadableFileException e) {
+            return false;
+        }
+    }
+
     /** The role of the next node in a YAML stream. */
     private enum Position {
         KEY,

@@ -108,7 +108,10 @@ final class YamlQuoting implements Quoting {
             return TreePath.text(tree, Limits.VALUE_BYTES);
         }
         // A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1.
-        return isPlain(text) && SpringCompatibilityCheck.isUnambiguous(text) ? text : '"' + Quoting.escaped(text) + '"';
+        boolean unquoted = isPlain(text)
+                && SpringCompatibilityCheck.isUnambiguous(text)
+                && (!value.secretString() || (YamlScalars.keepsText(text) && SpringCompatibilityCheck.keepsText(text)));
+        return unquoted ? text : '"' + Quoting.escaped(text) + '"';
     }
 
     /** Whether a string parses to itself without quotes. */

@@ -31,6 +31,12 @@ final class YamlScalars {
         };
     }
 
+    /** Whether an unquoted scalar gives the same characters when its value is converted to a string. */
+    static boolean keepsText(String text) {
+        JsonNode value = plain(text);
+        return !value.isNull() && value.asText().equals(text);
+    }
+
     /**
      * Also keeps long strings away from the regular expressions. A longer run of digits is not meant as a number, and
      * stays a string.

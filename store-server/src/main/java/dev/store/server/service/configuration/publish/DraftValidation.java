@@ -17,6 +17,7 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
+import dev.store.server.service.configuration.format.ChangedValues;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.PlaceholderResolver;
 import dev.store.server.service.configuration.format.SourceMap;
@@ -27,6 +28,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -94,6 +96,13 @@ public final class DraftValidation {
                             .setMessage(message)
                             .setWarning(true)
                             .build()));
+            boolean secret = EntryState.isSecret(context.view().entry(name));
+            ChangedValues.in(name, version.toBuilder().setSecret(secret).build())
+                    .forEach(changed -> problems.add(ConfigProblem.newBuilder()
+                            .setMessage(changed.message())
+                            .setLine(changed.line())
+                            .setWarning(true)
+                            .build()));
             difference.ifPresent(message -> problems.add(ConfigProblem.newBuilder()
                     .setMessage(message)
                     .setWarning(!name.group().equals(SpringCompatibilityCheck.GROUP))
@@ -143,7 +152,7 @@ public final class DraftValidation {
                             .orElse(null);
         });
         try {
-            resolver.resolve(name, request.getType(), request.getContent().toStringUtf8());
+            resolver.resolve(name, draft);
             return Optional.empty();
         } catch (StoreException e) {
             return e.code() == ErrorCode.PLACEHOLDER_UNRESOLVED

@@ -22,6 +22,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
+import dev.store.server.service.configuration.format.ChangedValues;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.EntryName;
@@ -259,6 +260,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
             }
             warnings.add(name + ": " + difference);
         });
+        ChangedValues.in(name, next).forEach(changed -> warnings.add(name + ": " + changed.message()));
         ContentParser.warning(ConfigTypes.of(next), next.getContent())
                 .ifPresent(repeated -> warnings.add(name + ": "
                         + (next.getSecret()

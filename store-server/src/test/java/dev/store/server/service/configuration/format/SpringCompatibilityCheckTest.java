@@ -89,7 +89,11 @@ class SpringCompatibilityCheckTest extends OneConfigNode {
 
     @Test
     void inAnotherGroupADifferenceIsAWarning() {
-        assertThat(publish(entry("a"), "pin: 0123").getWarningsList()).isEmpty();
+        assertThat(publish(entry("a"), "pin: 0123").getWarningsList())
+                .singleElement()
+                .asString()
+                .contains("will not arrive as written")
+                .doesNotContain("Spring");
 
         assertThat(attachSchema(entry("a")).getWarnings(0)).contains("0123 as 83");
         assertThat(publish(entry("a"), "at: 12:30").getWarnings(0)).startsWith(entry("a") + ": in line 1");

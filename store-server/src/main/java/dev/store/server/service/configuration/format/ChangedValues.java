@@ -1,0 +1,196 @@
+package dev.store.server.service.configuration.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigType;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+
+/**
+ * Finds the values of well-formed content that will not reach a program as they are written. There is one warning for each cause,
+ * and none quotes a secret.
+ */
+public final class ChangedValues {
+    private static final int NAMED_LINES = 5;
+
+    /** Lets most content skip a second parse: a sign, a leading zero or a long exponent at the start of a word. */
+    private static final Pattern SUSPECT =
+            Pattern.compile("(?<![\\w.])(?:\\+[0-9.]|0[0-9xo]|[0-9]++[eE][0-9]{4})|-0(?![\\w.])");
+
+    private static final Pattern FILE_MODE = Pattern.compile("0o?[0-7]{2,4}");
+    private static final Pattern FILE_MODE_KEY = Pattern.compile("(?i)mode|mask|perm|chmod");
+
+    /**
+     * A warning.
+     *
+     * @param line the first line that it applies to
+     */
+    public record Warning(int line, String message) {}
+
+    private final EntryName name;
+    private final boolean secret;
+    private final String text;
+
+    /** The first lines for each cause, and one more if there are others. */
+    private final Map<String, List<Integer>> causes = new LinkedHashMap<>();
+
+    private String firstNumber = "";
+
+    private ChangedValues(EntryName name, ConfigEntry version) {
+        this.name = name;
+        this.secret = version.getSecret();
+        this.text = ContentParser.stripBom(version.getContent().toStringUtf8());
+    }
+
+    public static List<Warning> in(EntryName name, ConfigEntry version) {
+        ChangedValues found = new ChangedValues(name, version);
+        if (ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_YAML
+                && (found.secret || SUSPECT.matcher(found.text).find())) {
+            found.scalars();
+        }
+        found.dollars();
+        return found.causes.entrySet().stream()
+                .map(cause -> new Warning(cause.getValue().get(0), lines(cause.getValue()) + ": " + cause.getKey()))
+                .toList();
+    }
+
+    private static String lines(List<Integer> lines) {
+        List<String> named =
+                lines.stream().limit(NAMED_LINES).map(String::valueOf).toList();
+        return (lines.size() == 1 ? "line " : "lines ")
+                + String.join(", ", named)
+                + (lines.size() > NAMED_LINES ? " and more" : "");
+    }
+
+    private void add(int line, String cause) {
+        List<Integer> lines = causes.computeIfAbsent(cause, key -> new ArrayList<>());
+        if (lines.size() <= NAMED_LINES && !lines.contains(line)) {
+            lines.add(line);
+        }
+    }
+
+    /** An open collection. Keys keep their spelling, so only its values matter. */
+    private static final class Open {
+        final boolean mapping;
+        int nodes;
+
+        Open(boolean mapping) {
+            this.mapping = mapping;
+        }
+
+        /** Counts a node, and returns whether it is a key. */
+        boolean advance() {
+            return mapping && nodes++ % 2 == 0;
+        }
+    }
+
+    private void scalars() {
+        Deque<Open> open = new ArrayDeque<>(List.of(new Open(false)));
+        String key = "";
+        for (Event event : new Parse(YamlContent.SETTINGS).parseString(text)) {
+            switch (event.getEventId()) {
+                case Scalar -> {
+                    ScalarEvent scalar = (ScalarEvent) event;
+                    if (open.element().advance()) {
+                        key = scalar.getValue();
+                    } else if (scalar.isPlain() && !isExplicit(scalar) && changes(key, scalar.getValue())) {
+                        add(event.getStartMark().map(mark -> mark.getLine() + 1).orElse(0), advice(scalar.getValue()));
+                    }
+                }
+                case Alias -> open.element().advance();
+                case MappingStart, SequenceStart -> {
+                    open.element().advance();
+                    open.push(new Open(event.getEventId() == Event.ID.MappingStart));
+                }
+                case MappingEnd, SequenceEnd -> open.pop();
+                default -> {
+                    // The boundaries of the stream and its documents.
+                }
+            }
+        }
+    }
+
+    /** Whether a standard tag, such as {@code !!int}, states the type. */
+    private static boolean isExplicit(ScalarEvent scalar) {
+        return scalar.getTag().filter(tag -> tag.startsWith("tag:yaml.org,")).isPresent();
+    }
+
+    /** Outside secrets, the usual spellings of values are no mistake: {@code True}, {@code .5}, {@code .inf} and file modes. */
+    private boolean changes(String key, String written) {
+        JsonNode value = YamlScalars.plain(written);
+        if (value.isNull()) {
+            return false;
+        }
+        if (secret) {
+            return !YamlScalars.keepsText(written) || (isForSpring() && !SpringCompatibilityCheck.keepsText(written));
+        }
+        return value.isNumber()
+                && !YamlScalars.keepsText(written)
+                && SUSPECT.matcher(written).lookingAt()
+                && !(FILE_MODE.matcher(written).matches()
+                        && FILE_MODE_KEY.matcher(key).find());
+    }
+
+    private boolean isForSpring() {
+        return name.group().equals(SpringCompatibilityCheck.GROUP);
+    }
+
+    private String advice(String written) {
+        if (secret) {
+            return "YAML reads an unquoted value as a number or a boolean, so it will not arrive as written; put it in quotes";
+        }
+        if (firstNumber.isEmpty()) {
+            firstNumber = ConfigRequests.abbreviate(written);
+        }
+        return "YAML reads a value such as " + firstNumber
+                + " as a number, so it will not arrive as written; put it in quotes, or write a plain decimal number";
+    }
+
+    private void dollars() {
+        int line = 1;
+        int counted = 0;
+        int lastBrace = text.lastIndexOf('}');
+        for (int at = text.indexOf("${"); at >= 0 && at < lastBrace; at = text.indexOf("${", at + 2)) {
+            for (; counted < at; counted++) {
+                line += text.charAt(counted) == '\n' ? 1 : 0;
+            }
+            int dollars = 1;
+            while (at >= dollars && text.charAt(at - dollars) == '$') {
+                dollars++;
+            }
+            if (secret || dollars == 2) {
+                dollars(line, dollars, PlaceholderResolver.namesEntry(text, at));
+            }
+        }
+    }
+
+    private void dollars(int line, int dollars, boolean reference) {
+        if (secret && reference && dollars > 1) {
+            add(
+                    line,
+                    "two dollar signs before {GROUP/NAME} are an escape, so a program that reads this entry itself gets"
+                            + " only one; read the value through a placeholder to get it as written");
+        } else if (secret && !reference && !isForSpring()) {
+            add(
+                    line,
+                    "a value contains ${...}. Store delivers it as written, but a Spring application would replace it as"
+                            + " its own placeholder");
+        } else if (!reference && !PlaceholderResolver.keepsDollars(name.toString(), secret, dollars)) {
+            add(
+                    line,
+                    "$${ will not arrive as written, but as ${, where placeholders are resolved; write $$$${ to get $${, or"
+                            + " ${, which needs no escape unless GROUP/NAME follows");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.store.server.service.configuration.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigType;
+import dev.store.server.service.configuration.request.EntryName;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests which values arrive as they are written, and that the others cause a warning. */
+class ChangedValuesTest {
+    private static ConfigEntry yaml(String content, boolean secret) {
+        return ConfigEntry.newBuilder()
+                .setType(ConfigType.CONFIG_TYPE_YAML)
+                .setContent(ByteString.copyFromUtf8(content))
+                .setSecret(secret)
+                .build();
+    }
+
+    private static List<String> warnings(String name, String content, boolean secret) {
+        return ChangedValues.in(new EntryName("default", "g", name), yaml(content, secret)).stream()
+                .map(ChangedValues.Warning::message)
+                .toList();
+    }
+
+    private static String resolve(String name, ConfigEntry version, ConfigEntry other) {
+        return new PlaceholderResolver("default", any -> other).resolve(new EntryName("default", "g", name), version);
+    }
+
+    @Test
+    void aNumberThatChangesItsSpellingIsNamedUnlessItIsSecret() {
+        for (String value :
+                List.of("004217", "0x52908400098527886E0F", "+4930123", "0o17", "007.5", "12e34567", "-0")) {
+            String content = "a: 1\nb: [x, {c: " + value + "}]";
+            assertThat(warnings("a", content, false)).singleElement().asString().contains("line 2:", value);
+            assertThat(warnings("a", content, true))
+                    .singleElement()
+                    .asString()
+                    .contains("line 2:")
+                    .doesNotContain(value);
+        }
+        assertThat(warnings("a", "- 01\n".repeat(1_000), false))
+                .singleElement()
+                .asString()
+                .startsWith("lines 1, 2, 3, 4, 5 and more: ");
+        assertThat(warnings("a", "a: True\n---\nb: .5", true))
+                .singleElement()
+                .asString()
+                .startsWith("lines 1, 3: ");
+    }
+
+    @Test
+    void anOrdinaryFileHasNoWarning() {
+        String content = """
+                port: 8080
+                ratios: [0, 0.5, .5, 1.10, -3, 1e3, .inf]
+                flags: [True, no, ~]
+                defaultMode: 0644
+                date: 2024-01-05
+                quoted: ["004217", !!str 007, !!int 0x1F]
+                007: a key
+                text: call +4930123
+                dollars: ${HOME} $${a/b} $$$${HOME} $$5
+                """;
+        assertThat(warnings("a", content, false)).isEmpty();
+        assertThat(warnings("a", "port: 5432\nssl: true\npin: '004217'\nnone:\nurl: ${a/b:c}", true))
+                .isEmpty();
+    }
+
+    @Test
+    void doubleDollarsStayInSecretsAndComposeFilesAndAreReportedElsewhere() {
+        ConfigEntry other = yaml("v", false);
+        String content = "a: pa$${x}z $${g/n} ${g/n} $$$${y}";
+
+        assertThat(resolve("a", yaml(content, true), other)).isEqualTo("a: pa$${x}z ${g/n} v $$$${y}");
+        for (String name : List.of("compose.yaml", "docker-compose.prod.yml")) {
+            assertThat(resolve(name, yaml(content, false), other)).isEqualTo("a: pa$${x}z ${g/n} v $${y}");
+            assertThat(warnings(name, content, false)).isEmpty();
+        }
+        assertThat(resolve("a", yaml(content, false), other)).isEqualTo("a: pa${x}z ${g/n} v $${y}");
+        assertThat(warnings("a", content, false)).singleElement().asString().contains("write $$$${");
+        assertThat(warnings("a", "a: x$${g/n}", true))
+                .singleElement()
+                .asString()
+                .contains("gets only one");
+        assertThat(resolve("a", yaml("a: ${g/n}", true), yaml("$${x}", false))).isEqualTo("a: ${x}");
+    }
+
+    @Test
+    void aSecretStringKeepsItsSpellingInAnUnquotedPlaceholder() {
+        ConfigEntry user = yaml("a: ${g/db:k}", false);
+        for (String value : List.of("007", "+4930123", "0x1F", "1.10", "True", "null", "~")) {
+            assertThat(resolve("a", user, yaml("k: '" + value + "'", true))).isEqualTo("a: \"" + value + "\"");
+        }
+        assertThat(resolve("a", user, yaml("k: '5432'", true))).isEqualTo("a: 5432");
+        assertThat(resolve("a", user, yaml("k: 1.10", true))).isEqualTo("a: 1.10");
+    }
+}
