@@ -34,20 +34,24 @@ class ReviewRule(google.protobuf.message.Message):
     GROUP_FIELD_NUMBER: builtins.int
     PRINCIPAL_FIELD_NUMBER: builtins.int
     SET_AT_MS_FIELD_NUMBER: builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: builtins.int
     group: builtins.str
     """Empty: the whole namespace."""
     principal: builtins.str
     """The principal that set the rule; empty means "anonymous"."""
     set_at_ms: builtins.int
     """By the leader's clock, in ms since 1970."""
+    with_references: builtins.bool
+    """Whether the rule also covers every entry that the group refers to, directly or through other entries."""
     def __init__(
         self,
         *,
         group: builtins.str = ...,
         principal: builtins.str = ...,
         set_at_ms: builtins.int = ...,
+        with_references: builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms", "with_references", b"with_references"]) -> None: ...
 
 global___ReviewRule = ReviewRule
 

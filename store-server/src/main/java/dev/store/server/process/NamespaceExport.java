@@ -18,7 +18,7 @@ import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.compat.zookeeper.ZnodeMessages;
-import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.OfflineSecrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -136,7 +136,7 @@ record NamespaceExport(KeyspaceView view, String namespace, Path directory) {
     /** Lists the data that only a restore of the whole cluster brings back, so that the command can report its loss. */
     private void rules(Consumer<String> warnings) throws IOException {
         try (OutputStream out = create("rules")) {
-            for (ReviewRule rule : new ApprovalRules(view, namespace).all()) {
+            for (ReviewRule rule : new StoredRules(view, namespace).all()) {
                 rule.writeDelimitedTo(out);
             }
         }

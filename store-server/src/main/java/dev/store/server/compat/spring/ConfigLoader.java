@@ -2,6 +2,7 @@ package dev.store.server.compat.spring;
 
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
+import dev.store.server.core.spring.ImportLocation;
 import dev.store.server.core.spring.Property;
 import java.util.ArrayList;
 import java.util.HashSet;

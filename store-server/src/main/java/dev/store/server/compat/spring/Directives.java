@@ -1,6 +1,9 @@
 package dev.store.server.compat.spring;
 
+import static dev.store.server.core.spring.SpringNames.uniform;
+
 import dev.store.server.core.spring.Property;
+import dev.store.server.core.spring.SpringNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,7 +22,7 @@ import java.util.regex.Pattern;
  * indexed.
  */
 final class Directives {
-    static final String IMPORT = "spring.config.import";
+    static final String IMPORT = SpringNames.IMPORT;
     static final String ON_PROFILE = "spring.config.activate.on-profile";
     static final String ON_CLOUD_PLATFORM = "spring.config.activate.on-cloud-platform";
     static final String CLOUD_PLATFORM = "spring.main.cloud-platform";
@@ -33,8 +36,6 @@ final class Directives {
     private static final Pattern RELEVANT = Pattern.compile("spring\\.(config|profiles|main)\\b.*");
     private static final Pattern GROUP_PREFIX = Pattern.compile("[^.]*\\.[^.]*\\.[^.\\[]*\\.?");
     private static final Pattern INDEX = Pattern.compile("\\.?\\[\\d+]$|\\.\\d+$");
-    private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[\\]]");
-    private static final Pattern DOTTED_INDEX = Pattern.compile("\\.\\[?(\\d+)]?$");
 
     private final String source;
     private final NavigableMap<String, String> values = new TreeMap<>();
@@ -55,11 +56,6 @@ final class Directives {
                 groups.putIfAbsent(profile.replace("[", "").replace("]", ""), group);
             }
         });
-    }
-
-    private static String uniform(String name) {
-        String plain = IGNORED.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
-        return DOTTED_INDEX.matcher(plain).replaceFirst("[$1]");
     }
 
     /** Returns whether the document sets the property, as a value or as a list. */

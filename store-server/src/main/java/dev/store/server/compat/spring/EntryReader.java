@@ -13,6 +13,7 @@ import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.spring.SpringNames;
 import io.grpc.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +29,6 @@ import java.util.regex.Pattern;
  * @param namespace empty for the default namespace
  */
 record EntryReader(Channel store, String namespace, ConfigInstance instance) {
-    /** The group of the default label. */
-    static final String DEFAULT_GROUP = "spring";
-
-    /** The default labels of a Config Server with a git repository. */
-    private static final Set<String> DEFAULT_LABELS = Set.of("main", "master");
-
     private static final Pattern NAME =
             Pattern.compile("(?!\\.)[A-Za-z0-9._@-]{1," + Limits.CONFIG_NAME_CHARACTERS + "}");
     private static final int PARALLEL_CALLS = 256;
@@ -54,13 +49,13 @@ record EntryReader(Channel store, String namespace, ConfigInstance instance) {
 
     /** Finds the group of a label. {@code main} and {@code master} mean the default group, unless the caller can see such a group. */
     CompletableFuture<String> group(String label) {
-        if (!DEFAULT_LABELS.contains(label)) {
-            return CompletableFuture.completedFuture(label.isEmpty() ? DEFAULT_GROUP : label);
+        if (!SpringNames.DEFAULT_LABELS.contains(label)) {
+            return CompletableFuture.completedFuture(label.isEmpty() ? SpringNames.DEFAULT_GROUP : label);
         }
         return metadata(List.of(key(label, ConfigRequest.SHARED)))
                 .thenCompose(readable -> mayExist(label))
                 .exceptionally(failure -> ifDenied(failure, false))
-                .thenApply(exists -> exists ? label : DEFAULT_GROUP);
+                .thenApply(exists -> exists ? label : SpringNames.DEFAULT_GROUP);
     }
 
     /** Completes with false if the group has no entries. A caller that may not list the group gets true. */

@@ -1,5 +1,6 @@
 package dev.store.server.compat.spring;
 
+import dev.store.server.core.spring.ImportLocation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -76,9 +77,7 @@ final class ImportNode {
                                 "unknown platform \"" + name + "\"; use one of " + List.of(CloudPlatform.values()))))
                 .orElse(null);
         this.children = new Children(directives.list(Directives.IMPORT, resolver).stream()
-                .flatMap(item -> List.of(item.split(";", -1)).stream())
-                .filter(text -> !text.isBlank() && !text.equals("optional:"))
-                .map(text -> ImportLocation.parse(text, document.group()))
+                .flatMap(item -> ImportLocation.parseList(item, document.group()).stream())
                 .toList());
     }
 

@@ -18,6 +18,7 @@ import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.LargeHttpResponses;
 import dev.store.server.core.http.NonStreamingService;
 import dev.store.server.core.http.Utf8Targets;
+import dev.store.server.core.spring.SpringNames;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -122,7 +123,7 @@ final class SpringService implements NonStreamingService {
     /** An unknown label is 404, so that a client with several labels tries the next one. */
     private static CompletableFuture<Void> requireGroups(EntryReader reader, List<String> groups) {
         return CompletableFuture.allOf(groups.stream()
-                .filter(group -> !group.equals(EntryReader.DEFAULT_GROUP))
+                .filter(group -> !group.equals(SpringNames.DEFAULT_GROUP))
                 .map(group -> reader.mayExist(group).thenAccept(exists -> {
                     if (!exists) {
                         throw SpringErrors.notFound("label: " + group + " (expected: a group with configuration)");

@@ -115,6 +115,11 @@ public final class RecordCommand {
         return whenNonePutAfter(KeySelector.newBuilder().setPrefix(prefix).build(), revision);
     }
 
+    /** Requires that a record is missing, or was not written after the revision. */
+    public RecordCommand whenNotPutAfter(ByteString key, long revision) {
+        return whenNonePutAfter(one(key), revision);
+    }
+
     /** Requires that none of these records was written after the revision. */
     public RecordCommand whenNonePutAfter(KeySelector keys, long revision) {
         txn.addCompares(Compare.newBuilder()

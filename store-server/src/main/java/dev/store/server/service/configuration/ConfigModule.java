@@ -25,6 +25,7 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
 import dev.store.server.service.configuration.publish.PublishValidator;
 import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
+import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.retention.RetentionJob;
@@ -90,12 +91,14 @@ public final class ConfigModule implements ServerModule {
         keys = manager;
         manager.start();
         ports.grpc().addInternal(manager);
+        Secrets secrets = new Secrets(manager, serverContext.authorizer());
+        References references = new References(view.references(), records, secrets, serverContext.authorizer());
         ConfigContext context = new ConfigContext(
                 view,
                 records,
                 headers,
                 serverContext.reads().pool(),
-                new OptimisticTxnRunner(records),
+                new OptimisticTxnRunner(records, references),
                 validator,
                 new DraftFormats(
                         validator,
@@ -107,7 +110,8 @@ public final class ConfigModule implements ServerModule {
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.IMPORT),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
-                new Secrets(manager, serverContext.authorizer()));
+                secrets,
+                references);
         autoAbort = new AutoAbort(context);
         subscriptions.onRejection(autoAbort::rejected);
         RetentionClock clock = serverContext.threads().retentionClock();

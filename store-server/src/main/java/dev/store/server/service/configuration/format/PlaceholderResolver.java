@@ -35,6 +35,7 @@ public final class PlaceholderResolver {
 
     private final String namespace;
     private final Function<EntryName, @Nullable ConfigEntry> entries;
+    private final @Nullable Function<EntryName, @Nullable JsonNode> trees;
     private final Map<EntryName, Text> read = new HashMap<>();
     private long readBytes;
     private int count;
@@ -46,16 +47,16 @@ public final class PlaceholderResolver {
     /** The content of a referenced entry, and its lazily parsed tree. */
     private static final class Text {
         final ConfigEntry entry;
-        final String content;
+        final EntryName name;
 
         @Nullable
         JsonNode tree;
 
         boolean parsed;
 
-        Text(ConfigEntry entry) {
+        Text(EntryName name, ConfigEntry entry) {
             this.entry = entry;
-            this.content = entry.getContent().toStringUtf8();
+            this.name = name;
         }
     }
 
@@ -65,6 +66,15 @@ public final class PlaceholderResolver {
      * @param entries looks up an entry; returns null if it does not exist
      */
     public PlaceholderResolver(String namespace, Function<EntryName, @Nullable ConfigEntry> entries) {
+        this(namespace, entries, null);
+    }
+
+    /** @param trees returns the parsed content of an entry that has been found, so that many resolvers can share it */
+    public PlaceholderResolver(
+            String namespace,
+            Function<EntryName, @Nullable ConfigEntry> entries,
+            @Nullable Function<EntryName, @Nullable JsonNode> trees) {
+        this.trees = trees;
         this.namespace = namespace;
         this.entries = entries;
     }
@@ -81,7 +91,8 @@ public final class PlaceholderResolver {
         return resolve(name, ConfigTypes.of(version), version.getContent().toStringUtf8());
     }
 
-    String resolve(EntryName name, ConfigType type, String content) {
+    /** Resolves a text as if it were the content of an entry that is not secret. */
+    public String resolve(EntryName name, ConfigType type, String content) {
         List<String> chain = new ArrayList<>();
         chain.add(name.toString());
         return replace(content, type, chain);
@@ -195,7 +206,7 @@ public final class PlaceholderResolver {
         // As a whole, an INI or dotenv entry is inserted as text.
         ConfigType whole = colon < 0 ? target.entry.getType() : null;
         JsonNode node = colon < 0 ? null : valueOf(target, reference, reference.substring(colon + 1), chain);
-        String raw = node == null ? target.content : text(node);
+        String raw = node == null ? target.entry.getContent().toStringUtf8() : text(node);
         ConfigType type = whole != null
                 ? ConfigTypes.of(target.entry)
                 : node != null && node.isContainerNode() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
@@ -225,14 +236,14 @@ public final class PlaceholderResolver {
             read.clear();
             readBytes = found.getContent().size();
         }
-        Text text = new Text(found);
+        Text text = new Text(name, found);
         read.put(name, text);
         return text;
     }
 
-    private static JsonNode valueOf(Text target, String reference, String key, List<String> chain) {
+    private JsonNode valueOf(Text target, String reference, String key, List<String> chain) {
         if (!target.parsed) {
-            target.tree = ContentParser.treeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
+            target.tree = trees != null ? trees.apply(target.name) : ContentParser.treeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
             target.parsed = true;
         }
         JsonNode tree = target.tree;

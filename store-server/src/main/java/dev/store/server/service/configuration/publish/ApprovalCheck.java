@@ -9,14 +9,17 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.RecordCreator;
 import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>The check looks at the records that the transaction writes, and not at the request, so a new kind of write is covered
  * without any code. The rules are read from this member, which may lag. The transaction therefore gets the condition that
- * no rule has been set since, and a write that races with a new rule is planned again.
+ * the rules cover no more since, and a write that races with a new rule or a new reference is planned again.
  */
 final class ApprovalCheck {
     private static final Set<RecordKind> CONFIGURATION = Set.of(
@@ -54,29 +57,37 @@ final class ApprovalCheck {
     }
 
     /** Completes with the command to propose, or fails if the write lacks the clearance that it needs. */
-    CompletableFuture<Command> run(Records records) {
+    CompletableFuture<Command> run(Records records, References references) {
         Set<EntryName> targets = new TreeSet<>();
         collectTargets(command.getTxn(), targets);
         targets.removeIf(this::isFreeCanaryStep);
         return records.reads()
-                .brief(LOCAL, view -> {
-                    ApprovalRules rules = new ApprovalRules(view, namespace);
-                    return new Coverage(
-                            targets.stream()
-                                    .filter(target -> rules.covers(target.group()))
-                                    .toList(),
-                            view.revision());
-                })
+                .brief(LOCAL, view -> byGroup(view, targets))
+                .thenCompose(known -> known.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> records.reads().large(LOCAL, view -> {
+                            ApprovalRules rules = ApprovalRules.read(references, view, namespace);
+                            List<EntryName> ruled =
+                                    targets.stream().filter(rules::covers).toList();
+                            rules.guard(planned);
+                            return ruled;
+                        })))
                 .thenApply(this::admitted);
     }
 
-    /** The targets that the rules cover at a revision. */
-    private record Coverage(List<EntryName> ruled, long revision) {}
+    /** Returns the covered targets if references cannot matter, which saves the usual write a turn on the read pool. */
+    private Optional<List<EntryName>> byGroup(KeyspaceView view, Set<EntryName> targets) {
+        StoredRules rules = new StoredRules(view, namespace);
+        boolean all = targets.stream().allMatch(target -> rules.includes(target.group()));
+        if (!all && !rules.all().isEmpty()) {
+            return Optional.empty();
+        }
+        planned.whenNonePutAfter(StoredRules.PREFIX, view.revision());
+        return Optional.of(all ? List.copyOf(targets) : List.of());
+    }
 
-    private Command admitted(Coverage coverage) {
-        Clearance.Stamp stamp = clearance.admit(coverage.ruled());
-        Command.Builder admitted =
-                planned.whenNonePutAfter(ApprovalRules.PREFIX, coverage.revision()).build().toBuilder();
+    private Command admitted(List<EntryName> ruled) {
+        Clearance.Stamp stamp = clearance.admit(ruled);
+        Command.Builder admitted = planned.build().toBuilder();
         if (stamp != null) {
             for (TxnOp.Builder operation : admitted.getTxnBuilder().getThenBuilderList()) {
                 if (putsVersion(operation.build())) {

@@ -1,52 +1,148 @@
 package dev.store.server.service.configuration.publish;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.v1.ReviewRule;
-import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.keyspace.Scope;
-import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.spring.SpringNames;
+import dev.store.server.service.configuration.reference.ReferenceGraph;
+import dev.store.server.service.configuration.reference.References;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the approval rules of one namespace from a keyspace view. An empty group stands for the whole namespace. */
-public record ApprovalRules(KeyspaceView view, String namespace) {
-    /** The prefix of all rules, which is also the key of the rule for the whole namespace. */
-    public static final ByteString PREFIX = RecordKey.of(RecordKind.APPROVAL_RULE);
+/**
+ * Decides which writes need approval in one namespace, for one read on one thread. It may block.
+ *
+ * <p>A rule covers its group, the groups that a Spring label can serve in its place, and what these import. A rule with references
+ * also covers the targets of their placeholders. Imports and placeholders count transitively, also while the target is missing.
+ */
+public final class ApprovalRules {
+    /** One condition on a group replaces this many on its entries, which keeps a command small. */
+    private static final int CONDITIONS_PER_GROUP = 32;
 
-    public static ByteString key(String group) {
-        return group.isEmpty() ? PREFIX : RecordKey.of(RecordKind.APPROVAL_RULE, group, "");
+    /** What the rules of some groups cover beyond their own names. */
+    private record Extent(Set<EntryName> entries, List<Reference> patterns) {}
+
+    private final String namespace;
+    private final long revision;
+    private final ReferenceGraph graph;
+    private final List<ReviewRule> rules;
+    private final Set<String> groups = new TreeSet<>();
+    private @Nullable Extent extent;
+
+    private ApprovalRules(String namespace, long revision, List<ReviewRule> rules, ReferenceGraph graph) {
+        this.namespace = namespace;
+        this.revision = revision;
+        this.graph = graph;
+        this.rules = rules;
+        rules.forEach(rule -> groups.addAll(groupsOf(rule)));
     }
 
-    /** Whether exactly this rule exists. */
-    public boolean has(String group) {
-        return view.get(Scope.records(namespace).key(key(group)), 0).isPresent();
+    static ApprovalRules read(References references, KeyspaceView view, String namespace) {
+        return new ApprovalRules(
+                namespace, view.revision(), new StoredRules(view, namespace).all(), references.graph(view));
     }
 
-    /** Whether changes of a group need approval. */
-    public boolean covers(String group) {
-        return has("") || has(group);
+    /** The rules after one has been added or replaced. */
+    public ApprovalRules with(ReviewRule rule) {
+        List<ReviewRule> next = new ArrayList<>(rules);
+        next.removeIf(other -> other.getGroup().equals(rule.getGroup()));
+        next.add(rule);
+        return new ApprovalRules(namespace, revision, next, graph);
     }
 
-    /** All rules, sorted by group. */
-    public List<ReviewRule> all() {
-        List<ReviewRule> rules = new ArrayList<>();
-        try (KeyspaceView.KeyCursor cursor =
-                view.scan(KeyRange.prefix(Scope.records(namespace).key(PREFIX)), 0)) {
-            while (cursor.next()) {
-                ByteString key = ScopedKey.key(cursor.scopedKey());
-                rules.add(ReviewRule.newBuilder()
-                        .setGroup(
-                                key.equals(PREFIX)
-                                        ? ""
-                                        : RecordKey.parts(key, 1).get(0))
-                        .setPrincipal(cursor.keyRecord().modifiedBy())
-                        .setSetAtMs(cursor.keyRecord().modifiedAtMs())
-                        .build());
+    /** The groups that a rule covers as a whole. */
+    private Set<String> groupsOf(ReviewRule rule) {
+        String group = rule.getGroup();
+        Set<String> covered = new HashSet<>(Set.of(group));
+        if (group.equals(SpringNames.DEFAULT_GROUP)) {
+            covered.addAll(SpringNames.DEFAULT_LABELS);
+        } else if (SpringNames.DEFAULT_LABELS.contains(group) && !graph.hasEntries(new EntryName(namespace, group, ""))) {
+            covered.add(SpringNames.DEFAULT_GROUP);
+        }
+        return covered;
+    }
+
+    /**
+     * Whether a write to an entry needs approval. An empty name stands for the schema and the retention of a group. Fails with
+     * {@code NOT_READY} if the answer depends on a secret that this member cannot decrypt.
+     */
+    public boolean covers(EntryName name) {
+        if (groups.contains("") || groups.contains(name.group())) {
+            return true;
+        }
+        Extent reached = extent();
+        return !name.name().isEmpty()
+                && (reached.entries.contains(name)
+                        || reached.patterns.stream().anyMatch(pattern -> pattern.matches(name)));
+    }
+
+    /** Whether a rule extends to the placeholders of an entry, including those that the entry does not have yet. */
+    public boolean followsPlaceholders(EntryName name) {
+        List<ReviewRule> extended =
+                rules.stream().filter(ReviewRule::getWithReferences).toList();
+        return new ApprovalRules(namespace, revision, extended, graph).covers(name);
+    }
+
+    private Extent extent() {
+        if (extent == null) {
+            Set<Reference> reached = closure(false);
+            reached.addAll(closure(true));
+            extent = new Extent(
+                    reached.stream()
+                            .filter(reference -> !reference.isPattern())
+                            .map(Reference::target)
+                            .collect(Collectors.toSet()),
+                    reached.stream().filter(Reference::isPattern).toList());
+        }
+        return extent;
+    }
+
+    private Set<Reference> closure(boolean withReferences) {
+        List<EntryName> roots = new ArrayList<>();
+        rules.stream()
+                .filter(rule -> rule.getWithReferences() == withReferences)
+                .flatMap(rule -> groupsOf(rule).stream())
+                .distinct()
+                .forEach(group -> roots.addAll(graph.sources(namespace, group)));
+        return graph.closure(roots, !withReferences);
+    }
+
+    /**
+     * Makes a command conditional on no answer of {@link #covers} having turned from false to true. That takes a new rule, or a write
+     * to a covered entry, which may have added a reference.
+     */
+    void guard(RecordCommand command) {
+        command.whenNonePutAfter(StoredRules.PREFIX, revision);
+        if (extent == null) {
+            return;
+        }
+        Set<String> whole = new TreeSet<>(groups);
+        extent.patterns.forEach(pattern -> whole.add(pattern.target().group()));
+        extent.entries.stream()
+                .filter(name -> !whole.contains(name.group()))
+                .collect(Collectors.groupingBy(EntryName::group))
+                .forEach((group, names) -> {
+                    if (names.size() > CONDITIONS_PER_GROUP) {
+                        whole.add(group);
+                    } else {
+                        names.forEach(name -> command.whenNotPutAfter(name.key(RecordKind.CONFIG), revision));
+                    }
+                });
+        for (String group : whole) {
+            EntryName name = new EntryName(namespace, group, "");
+            command.whenNonePutAfter(name.groupPrefix(RecordKind.CONFIG), revision);
+            if (SpringNames.DEFAULT_LABELS.contains(group)) {
+                // A label falls back to the default group once its last entry has been deleted, and perhaps archived.
+                command.whenNonePutAfter(name.groupPrefix(RecordKind.CONFIG_DELETED), revision);
             }
         }
-        return rules;
     }
 }

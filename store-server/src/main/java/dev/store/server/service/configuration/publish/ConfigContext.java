@@ -1,10 +1,12 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigView;
 
@@ -31,4 +33,11 @@ public record ConfigContext(
         FeatureLevelCheck rejectionsFrom,
         FeatureLevelCheck canarySteps,
         FeatureLevelCheck cleanup,
-        Secrets secrets) {}
+        Secrets secrets,
+        References references) {
+
+    /** Decides which writes need approval. The result serves one read on the read pool. */
+    public ApprovalRules approvalRules(KeyspaceView keyspace, String namespace) {
+        return ApprovalRules.read(references, keyspace, namespace);
+    }
+}

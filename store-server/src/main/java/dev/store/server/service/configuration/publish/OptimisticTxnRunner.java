@@ -12,6 +12,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
+import dev.store.server.service.configuration.reference.References;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,8 +73,10 @@ public final class OptimisticTxnRunner {
     }
 
     private final Records records;
+    private final References references;
 
-    public OptimisticTxnRunner(Records records) {
+    public OptimisticTxnRunner(Records records, References references) {
+        this.references = references;
         this.records = records;
     }
 
@@ -175,7 +178,7 @@ public final class OptimisticTxnRunner {
             return command == null
                     ? CompletableFuture.completedFuture(new Planned<>(null, plan.unchanged(), null))
                     : new ApprovalCheck(caller.namespace(), command, clearance)
-                            .run(records)
+                            .run(records, references)
                             .thenApply(allowed -> new Planned<>(allowed, null, null));
         }
 

@@ -12,7 +12,7 @@ import dev.store.raft.v1.DeletedConfigRecord;
 import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
-import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -38,7 +38,7 @@ final class EntryRetention {
 
     private final KeyspaceView view;
     private final ConfigKeyspaceReader stored;
-    private final ApprovalRules rules;
+    private final StoredRules rules;
     private final VersionFloors floors;
     private final RecordCommand command;
     private final DeletedBudget budget;
@@ -50,7 +50,7 @@ final class EntryRetention {
     EntryRetention(KeyspaceView view, String namespace, DeletedBudget budget, long nowMs) {
         this.view = view;
         this.stored = new ConfigKeyspaceReader(view);
-        this.rules = new ApprovalRules(view, namespace);
+        this.rules = new StoredRules(view, namespace);
         this.floors = VersionFloors.of(view, namespace);
         this.command = RecordCommand.by(DeletedEntries.JOB.in(namespace));
         this.budget = budget;
@@ -115,7 +115,7 @@ final class EntryRetention {
         String group = head.name().group();
         // A writer must not be able to push out history that an approval rule protects.
         if (!budget.isLimited()
-                || rules.covers(group)
+                || rules.includes(group)
                 || budget.keeps(group, head.revision(), archived.getBytes() + archived.getAttachmentBytes())) {
             return false;
         }

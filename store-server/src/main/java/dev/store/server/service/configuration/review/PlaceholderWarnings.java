@@ -4,7 +4,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -29,20 +29,20 @@ final class PlaceholderWarnings {
             Pattern.compile("(?<!\\$)(?:\\$\\$)*+\\$\\{([\\w.@-]{1,128})/[\\w.@-]{1,128}[:}]");
 
     private final ConfigKeyspaceReader stored;
-    private final ApprovalRules rules;
+    private final StoredRules rules;
     private final Set<String> warnings = new LinkedHashSet<>();
     private long scannedBytes;
 
     PlaceholderWarnings(KeyspaceView view, String namespace) {
         this.stored = new ConfigKeyspaceReader(view);
-        this.rules = new ApprovalRules(view, namespace);
+        this.rules = new StoredRules(view, namespace);
     }
 
     /** The warnings about the content that a write releases. */
     List<String> about(RequestedWrite write) {
         for (ConfigKey key : write.targets()) {
             EntryName name = EntryName.of(rules.namespace(), key);
-            if (rules.covers(name.group())) {
+            if (rules.includes(name.group())) {
                 ProposedVersion.of(stored, name, write).ifPresent(next -> scan(name, next));
             }
         }
@@ -71,7 +71,7 @@ final class PlaceholderWarnings {
         Set<String> seen = new HashSet<>(Set.of(name.group()));
         while (warnings.size() < MAX_WARNINGS && placeholder.find()) {
             String group = placeholder.group(1);
-            if (seen.add(group) && !rules.covers(group)) {
+            if (seen.add(group) && !rules.includes(group)) {
                 warnings.add(name + " has a placeholder into " + (version.getSecret() ? "a group" : "group " + group)
                         + ", which has no approval rule, so its value can change without approval");
             }

@@ -23,7 +23,7 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.records.FeatureLevelCheck;
-import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
@@ -139,7 +139,7 @@ public final class ReviewService implements BindableService {
             List<NameRange> known = DATA_ACTIONS.stream()
                     .flatMap(action -> permissions.allowedNames(action, KIND, caller.namespace()).stream())
                     .toList();
-            List<ReviewRule> rules = new ApprovalRules(view, caller.namespace())
+            List<ReviewRule> rules = new StoredRules(view, caller.namespace())
                     .all().stream()
                             .filter(rule ->
                                     known.stream().anyMatch(ConfigPermissions.group(rule.getGroup(), "")::overlaps))

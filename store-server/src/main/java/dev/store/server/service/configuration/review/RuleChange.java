@@ -10,7 +10,7 @@ import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.RecordCommand;
-import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.request.ConfigRequests;
@@ -45,12 +45,12 @@ final class RuleChange implements Change<ReviewRuleResponse> {
     @Override
     public CompletableFuture<Plan<ReviewRuleResponse>> plan(long revision) {
         return context.read(revision, view -> {
-            ApprovalRules rules = new ApprovalRules(view, caller.namespace());
+            StoredRules rules = new StoredRules(view, caller.namespace());
             return sets ? set(rules) : remove(rules);
         });
     }
 
-    private Plan<ReviewRuleResponse> set(ApprovalRules rules) {
+    private Plan<ReviewRuleResponse> set(StoredRules rules) {
         Authorizer authorizer = context.config().authorizer();
         warnings = Stream.concat(
                         modeWarning(authorizer).stream(),
@@ -66,11 +66,11 @@ final class RuleChange implements Change<ReviewRuleResponse> {
             throw ConfigRequests.tooLarge("approval rules", String.valueOf(count), Limits.APPROVAL_RULES);
         }
         return Plan.of(RecordCommand.by(caller)
-                .whenNonePutAfter(ApprovalRules.PREFIX, revision)
-                .put(ApprovalRules.key(group), ApprovalRuleRecord.getDefaultInstance()));
+                .whenNonePutAfter(StoredRules.PREFIX, revision)
+                .put(StoredRules.key(group), ApprovalRuleRecord.getDefaultInstance()));
     }
 
-    private Plan<ReviewRuleResponse> remove(ApprovalRules rules) {
+    private Plan<ReviewRuleResponse> remove(StoredRules rules) {
         if (!rules.has(group)) {
             throw new StoreException(
                     ErrorCode.CONFIG_NOT_FOUND,
@@ -81,7 +81,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
             warnings = List.of("the rule of the whole namespace still covers group " + group);
         }
         return Plan.of(
-                RecordCommand.by(caller).whenPresent(ApprovalRules.key(group)).delete(ApprovalRules.key(group)));
+                RecordCommand.by(caller).whenPresent(StoredRules.key(group)).delete(StoredRules.key(group)));
     }
 
     @Override

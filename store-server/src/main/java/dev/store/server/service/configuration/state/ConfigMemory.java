@@ -6,7 +6,7 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap that {@link ConfigView} needs for names, labels, rules and schemas. Content is not counted,
+ * Estimates the heap that {@link ConfigView} needs for names, labels, rules, schemas and references. Content is not counted,
  * because the view can drop it. The constants were measured on large views. Used only by the thread that updates the
  * view.
  */
@@ -16,7 +16,12 @@ final class ConfigMemory {
     private static final long POLICY_BYTES = 400;
 
     private final ViewMemory budget = ViewMemory.part("entries of configuration", 6);
+    private final ReferenceIndex references;
     private long bytes;
+
+    ConfigMemory(ReferenceIndex references) {
+        this.references = references;
+    }
 
     ViewMemory budget() {
         return budget;
@@ -26,7 +31,7 @@ final class ConfigMemory {
         bytes = entries.stream().mapToLong(ConfigMemory::of).sum()
                 + schemas.stream().mapToLong(ConfigMemory::of).sum()
                 + policies * POLICY_BYTES;
-        budget.setHeldBytes(bytes);
+        budget.setHeldBytes(bytes + references.heldBytes());
     }
 
     void replaced(@Nullable EntryState before, @Nullable EntryState after) {
@@ -43,7 +48,7 @@ final class ConfigMemory {
 
     private void add(long more) {
         bytes += more;
-        budget.setHeldBytes(bytes);
+        budget.setHeldBytes(bytes + references.heldBytes());
     }
 
     private static long of(EntryState state) {

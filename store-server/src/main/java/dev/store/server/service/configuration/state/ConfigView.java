@@ -75,7 +75,8 @@ public final class ConfigView implements RecordView {
     private volatile State current = new State();
     private State loading = new State();
     private long revision;
-    private final ConfigMemory memory = new ConfigMemory();
+    private final ReferenceIndex references = new ReferenceIndex(Runtime.getRuntime().maxMemory() / 32);
+    private final ConfigMemory memory = new ConfigMemory(references);
 
     public ConfigView(Listener listener) {
         this(listener, MAX_CACHED_BYTES);
@@ -124,6 +125,10 @@ public final class ConfigView implements RecordView {
     /** Runs a short action while the view is locked, and passes it the revision of the last change. */
     public synchronized void withStableState(java.util.function.LongConsumer action) {
         action.accept(revision);
+    }
+
+    public ReferenceIndex references() {
+        return references;
     }
 
     long heldBytes() {
@@ -264,6 +269,7 @@ public final class ConfigView implements RecordView {
         current = loading;
         loading = new State();
         revision = at;
+        references.reloaded(current.entries.values());
         memory.loaded(current.entries.values(), current.schemas.values(), current.policies.size());
         listener.reloaded(at);
     }
@@ -318,6 +324,7 @@ public final class ConfigView implements RecordView {
                 current.canaries.add(name);
             }
             account(before, after);
+            references.changed(after);
             // Count the state as stored, which may be without its content.
             memory.replaced(before, current.entries.get(name));
             states.add(after);

@@ -1,7 +1,8 @@
-package dev.store.server.compat.spring;
+package dev.store.server.core.spring;
 
 import dev.store.api.v1.ConfigKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -11,9 +12,9 @@ import java.util.regex.Pattern;
  * @param text the location as it was written
  * @param name the entry's name, if the location names one entry
  */
-record ImportLocation(String text, boolean optional, Kind kind, String group, String name) {
+public record ImportLocation(String text, boolean optional, Kind kind, String group, String name) {
     /** What a location refers to. */
-    enum Kind {
+    public enum Kind {
         /** The application's entries in a group: {@code ./}, {@code store:} or {@code store:GROUP/}. */
         APPLICATION,
         /** An entry in the importing entry's group, with its profile-specific variants: {@code extra.yml}. */
@@ -34,23 +35,30 @@ record ImportLocation(String text, boolean optional, Kind kind, String group, St
     private static final Pattern HINTS = Pattern.compile("\\[.*]$");
 
     /** The location at which the loading starts. */
-    static ImportLocation root(String group) {
+    public static ImportLocation root(String group) {
         return new ImportLocation(STORE + group + "/", true, Kind.APPLICATION, group, "");
     }
 
     /**
-     * Parses a location.
+     * Parses one item of the property, which may have several locations between semicolons.
      *
      * @param group the group of the importing entry
      */
-    static ImportLocation parse(String text, String group) {
+    public static List<ImportLocation> parseList(String item, String group) {
+        return Arrays.stream(item.split(";", -1))
+                .filter(text -> !text.isBlank() && !text.equals(OPTIONAL))
+                .map(text -> parse(text, group))
+                .toList();
+    }
+
+    private static ImportLocation parse(String text, String group) {
         boolean optional = text.startsWith(OPTIONAL);
         String location = optional ? text.substring(OPTIONAL.length()) : text;
         if (location.startsWith(STORE)) {
             String[] parts = location.substring(STORE.length()).split("/", 2);
             if (parts.length == 1) {
                 Kind kind = parts[0].isEmpty() ? Kind.APPLICATION : Kind.FOREIGN;
-                return new ImportLocation(text, optional, kind, EntryReader.DEFAULT_GROUP, "");
+                return new ImportLocation(text, optional, kind, SpringNames.DEFAULT_GROUP, "");
             }
             Kind kind = parts[1].isEmpty() ? Kind.APPLICATION : Kind.ENTRY;
             return new ImportLocation(text, optional, kind, parts[0], parts[1]);
@@ -64,7 +72,7 @@ record ImportLocation(String text, boolean optional, Kind kind, String group, St
     }
 
     /** Returns whether the import fails if it finds no entry. */
-    boolean isRequired() {
+    public boolean isRequired() {
         return !optional && kind != Kind.APPLICATION;
     }
 
@@ -73,7 +81,7 @@ record ImportLocation(String text, boolean optional, Kind kind, String group, St
      *
      * @param suffix {@code -PROFILE} for the variants of a profile, or empty
      */
-    List<ConfigKey> keys(List<String> applications, String suffix) {
+    public List<ConfigKey> keys(List<String> applications, String suffix) {
         List<String> names = new ArrayList<>();
         if (kind == Kind.APPLICATION) {
             applications.forEach(
@@ -84,6 +92,6 @@ record ImportLocation(String text, boolean optional, Kind kind, String group, St
         } else if (kind == Kind.ENTRY && suffix.isEmpty()) {
             names.add(name);
         }
-        return names.stream().map(entry -> EntryReader.key(group, entry)).toList();
+        return names.stream().map(entry -> ConfigKey.newBuilder().setGroup(group).setName(entry).build()).toList();
     }
 }

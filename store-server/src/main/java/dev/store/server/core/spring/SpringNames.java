@@ -1,0 +1,28 @@
+package dev.store.server.core.spring;
+
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The names that have a meaning both for the Config Server endpoint and for the tracking of references. */
+public final class SpringNames {
+    /** The group of the default label. */
+    public static final String DEFAULT_GROUP = "spring";
+
+    /** The default labels of a Config Server with a git repository. They fall back to the default group. */
+    public static final Set<String> DEFAULT_LABELS = Set.of("main", "master");
+
+    /** The property that imports other entries. */
+    public static final String IMPORT = "spring.config.import";
+
+    private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[\\]]");
+    private static final Pattern DOTTED_INDEX = Pattern.compile("\\.\\[?(\\d+)]?$");
+
+    private SpringNames() {}
+
+    /** The one form of all the spellings that Spring Boot's relaxed binding accepts for a property. */
+    public static String uniform(String name) {
+        String plain = IGNORED.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
+        return DOTTED_INDEX.matcher(plain).replaceFirst("[$1]");
+    }
+}

@@ -1,0 +1,88 @@
+package dev.store.server.service.configuration.reference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.server.service.configuration.format.ContentParser;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.Reference;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One version of an entry in plain text, with what has been parsed of it so far. Not thread-safe. */
+final class Content {
+    private final EntryName name;
+    private final ConfigEntry entry;
+    private @Nullable List<Reference> references;
+    private @Nullable JsonNode tree;
+    private boolean parsed;
+    private @Nullable Content blanked;
+
+    Content(EntryName name, ConfigEntry entry) {
+        this.name = name;
+        this.entry = entry;
+    }
+
+    EntryName name() {
+        return name;
+    }
+
+    ConfigEntry entry() {
+        return entry;
+    }
+
+    List<Reference> references() {
+        if (references == null) {
+            references = ReferenceScanner.scan(this);
+        }
+        return references;
+    }
+
+    @Nullable
+    JsonNode tree() {
+        if (!parsed) {
+            tree = ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent());
+            parsed = true;
+        }
+        return tree;
+    }
+
+    /** A copy with the same keys and harmless values. Whether a value fits somewhere would reveal its length and its characters. */
+    Content blanked() {
+        if (blanked == null) {
+            JsonNode values = tree();
+            blanked = new Content(
+                    name, entry.toBuilder().setContent(ByteString.copyFromUtf8("0")).build());
+            blanked.tree = values == null ? null : blank(values, new IdentityHashMap<>());
+            blanked.parsed = true;
+        }
+        return blanked;
+    }
+
+    /** YAML's aliases share nodes, so each is copied once. */
+    private static JsonNode blank(JsonNode node, IdentityHashMap<JsonNode, JsonNode> copies) {
+        JsonNode known = node.isContainerNode() ? copies.get(node) : IntNode.valueOf(0);
+        if (known != null) {
+            return known;
+        }
+        if (node.isArray()) {
+            ArrayNode items = JsonNodeFactory.instance.arrayNode();
+            copies.put(node, items);
+            node.forEach(item -> items.add(blank(item, copies)));
+            return items;
+        }
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        copies.put(node, fields);
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            fields.set(field.getKey(), blank(field.getValue(), copies));
+        }
+        return fields;
+    }
+}
