@@ -224,6 +224,12 @@ public final class Limits {
     /** Most known versions with which a subscription begins. */
     public static final int CONFIG_SUBSCRIPTION_KNOWN = 10_000;
 
+    /** Most pairs of a subscribed entry and an entry that its placeholders use, in one resolved subscription. */
+    public static final int CONFIG_SUBSCRIPTION_USES = 20_000;
+
+    /** Longest resolution id, in characters. */
+    public static final int CONFIG_RESOLUTION_CHARACTERS = 32_768;
+
     /** Most changes queued for a subscriber. Beyond that, the subscriber skips to the current state. */
     public static final int CONFIG_SUBSCRIBER_QUEUE = 1_024;
 

@@ -38,6 +38,7 @@ import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.subscription.ChangeEncoder;
 import dev.store.server.service.configuration.subscription.ConfigDelivery;
 import dev.store.server.service.configuration.subscription.RolloutStatusCollector;
+import dev.store.server.service.configuration.subscription.SharedResolutions;
 import dev.store.server.service.configuration.subscription.SubscriberContext;
 import dev.store.server.service.configuration.subscription.Subscriptions;
 import java.time.Duration;
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigModule implements ServerModule {
     /** The timeout for fetching the rollout status from another member. */
     private static final Duration ROLLOUT_STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How soon a resolving subscriber gets an entry after it was granted a missing permission. */
+    private static final Duration PERMISSION_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final Subscriptions subscriptions = new Subscriptions();
     private final ConfigView view = new ConfigView(subscriptions);
@@ -138,6 +142,13 @@ public final class ConfigModule implements ServerModule {
                 subscriptions,
                 serverContext.members()::channel,
                 ROLLOUT_STATUS_TIMEOUT);
+        serverContext
+                .threads()
+                .every(
+                        PERMISSION_CHECK_INTERVAL,
+                        "denied-placeholders",
+                        () -> subscriptions.retryDenied(
+                                serverContext.authorizer().table()));
         JsonCache json = new JsonCache();
         SubscriberContext subscribers = new SubscriberContext(
                 view,
@@ -146,6 +157,7 @@ public final class ConfigModule implements ServerModule {
                 headers,
                 json,
                 new ChangeEncoder(json),
+                new SharedResolutions(),
                 System::currentTimeMillis,
                 serverContext.quotas(),
                 context.secrets(),

@@ -26,18 +26,16 @@ import dev.store.server.core.read.BulkReads;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.format.LineDiff;
-import dev.store.server.service.configuration.format.PlaceholderResolver;
 import dev.store.server.service.configuration.publish.ConfigContext;
-import dev.store.server.service.configuration.publish.Publication;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
-import dev.store.server.service.configuration.secret.SecretErrors;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
+import dev.store.server.service.configuration.subscription.EntryResolver;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
@@ -117,9 +115,7 @@ final class ConfigReads {
                 entry = context.secrets().reveal(caller, GET, stored, name, entry);
             }
             if (request.getResolve() && !entry.getMasked()) {
-                entry = entry.getSecret()
-                        ? resolvedSecret(stored, name, entry, reader, caller)
-                        : resolved(stored, name, entry, reader, caller);
+                entry = resolver(stored, reader, caller).read(caller, name, entry);
             }
             if (request.getWithJson()) {
                 entry = json.with(entry);
@@ -142,45 +138,13 @@ final class ConfigReads {
         return number == 0 ? null : stored.version(name, number);
     }
 
-    /** The placeholders of a secret entry are a part of its content, so errors must not name them. */
-    private ConfigEntry resolvedSecret(
-            ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
-        try {
-            return resolved(stored, name, entry, reader, caller);
-        } catch (StoreException e) {
-            if (e.code() != ErrorCode.PLACEHOLDER_UNRESOLVED && e.code() != ErrorCode.PERMISSION_DENIED) {
-                throw e;
-            }
-            throw new StoreException(
-                    e.code(),
-                    "a placeholder in " + name + " cannot be replaced; " + SecretErrors.WITHHELD
-                            + " (expected: existing values that you may read; write $${a/b} for a literal ${a/b})");
-        }
-    }
-
-    /**
-     * Resolves placeholders with the reader's permissions, which may be narrower than the author's. The result is secret
-     * if any entry in it is.
-     */
-    private ConfigEntry resolved(
-            ConfigKeyspaceReader stored, EntryName name, ConfigEntry entry, CanaryCandidate reader, Caller caller) {
-        ConfigEntry.Builder result = entry.toBuilder();
-        PlaceholderResolver placeholders = new PlaceholderResolver(name.namespace(), other -> {
-            // Check before the lookup, so that the error does not reveal whether the entry exists.
-            context.authorizer().require(caller, GET, ConfigPermissions.readPermission(other));
-            ConfigRecord record = stored.find(other).orElse(null);
-            ConfigEntry found = record == null ? null : target(stored, other, record, reader);
-            if (found == null || !found.getSecret()) {
-                return found;
-            }
-            result.setSecret(true);
-            return context.secrets().reveal(caller, GET, stored, other, found);
-        });
-        ByteString content = ByteString.copyFromUtf8(placeholders.readBy(caller).resolve(name, entry));
-        return result.setContent(content)
-                .setSizeBytes(content.size())
-                .setChecksum(Publication.sha256(content))
-                .build();
+    private EntryResolver resolver(ConfigKeyspaceReader stored, CanaryCandidate reader, Caller caller) {
+        return new EntryResolver(
+                stored,
+                context.secrets(),
+                reader,
+                permission -> context.authorizer().require(caller, GET, permission),
+                (name, version) -> context.secrets().audit(caller, GET, name, version));
     }
 
     CompletableFuture<ConfigListResponse> list(Caller caller, ConfigListRequest request) {

@@ -2,12 +2,14 @@ package dev.store.server.service.configuration;
 
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigChange;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
@@ -23,7 +25,11 @@ final class WireSubscriber implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     WireSubscriber(Node node, ConfigSubscription.Builder subscription) {
-        requests = ConfigGrpc.newStub(node.channel())
+        this(node.channel(), subscription);
+    }
+
+    WireSubscriber(Channel channel, ConfigSubscription.Builder subscription) {
+        requests = ConfigGrpc.newStub(channel)
                 .subscribe(new ClientResponseObserver<ConfigSubscribeRequest, ConfigSubscribeResponse>() {
                     @Override
                     public void beforeStart(ClientCallStreamObserver<ConfigSubscribeRequest> stream) {
@@ -66,6 +72,22 @@ final class WireSubscriber implements AutoCloseable {
                         .setVersion(version)
                         .setFailure(why))
                 .build());
+    }
+
+    void acknowledge(ConfigEntry delivery, String why) {
+        requests.onNext(ConfigSubscribeRequest.newBuilder()
+                .setAck(ConfigAck.newBuilder()
+                        .setKey(delivery.getKey())
+                        .setVersion(delivery.getVersion())
+                        .setResolution(delivery.getResolution())
+                        .setFailure(why))
+                .build());
+    }
+
+    /** Waits for the change with this number, counted from 1. */
+    ConfigChange change(int number) {
+        awaitChanges(number);
+        return changes().get(number - 1);
     }
 
     List<ConfigSubscribeResponse> messages() {

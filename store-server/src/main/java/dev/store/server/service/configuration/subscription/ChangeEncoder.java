@@ -1,12 +1,15 @@
 package dev.store.server.service.configuration.subscription;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigChange;
 import dev.store.api.v1.ConfigChangeKind;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSubscribeResponse;
+import dev.store.api.v1.ConfigUnresolved;
 import dev.store.server.core.subscription.SharedMessages;
 import dev.store.server.service.configuration.format.JsonCache;
+import dev.store.server.service.configuration.request.ConfigRequests;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -54,6 +57,20 @@ public final class ChangeEncoder {
                             .toByteString(),
                     plainBytes);
         });
+    }
+
+    /** Serializes the news that the placeholders of a version cannot be resolved. */
+    static Encoded unresolved(ConfigEntry entry, ConfigChangeKind kind, StoreException error) {
+        ByteString field = ConfigSubscribeResponse.newBuilder()
+                .addChanges(ConfigChange.newBuilder()
+                        .setKind(kind)
+                        .setEntry(entry)
+                        .setUnresolved(ConfigUnresolved.newBuilder()
+                                .setCode(error.code().name())
+                                .setMessage(ConfigRequests.sanitize(String.valueOf(error.getMessage())))))
+                .build()
+                .toByteString();
+        return new Encoded(field, field.size());
     }
 
     private static ByteString compress(ConfigEntry entry) {

@@ -7,6 +7,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * bounded queue of its {@link ConfigSubscriberState}.
  */
 public final class ConfigDelivery extends Subscription {
-    private static final int MESSAGE_BYTES = 1 << 20;
+    static final int MESSAGE_BYTES = 1 << 20;
 
     private final SubscriberContext context;
     private final Caller caller;
@@ -39,7 +40,10 @@ public final class ConfigDelivery extends Subscription {
     /** Null until the view is recent enough. */
     private @Nullable ConfigSubscriberState subscriber;
 
-    /** Set from the request for old versions until they have been sent. */
+    /** Null unless the subscriber resolves placeholders. */
+    private final @Nullable ResolvedChanges resolved;
+
+    /** Set from a request for data in the keyspace until that data has been sent. */
     private @Nullable CompletableFuture<Void> historySent;
 
     private boolean snapshotEndSent;
@@ -60,8 +64,10 @@ public final class ConfigDelivery extends Subscription {
         this.caller = caller;
         this.filter = context.authorizer().filter(caller, SubscriberContext.SUBSCRIBE);
         this.acceptsGzip = request.getAcceptGzip();
-        this.sizeBytes =
-                1_400 + 500 * (request.getEntriesCount() + request.getGroupsCount()) + 3 * request.getSerializedSize();
+        this.resolved = request.getResolve() ? new ResolvedChanges(context, caller, filter, made, acceptsGzip) : null;
+        this.sizeBytes = (resolved == null ? 1_400 : 1_800)
+                + (resolved == null ? 500 : 1_300) * (request.getEntriesCount() + request.getGroupsCount())
+                + 3 * request.getSerializedSize();
         this.releaseQuota = context.quotas().watch(made.namespace());
         CompletableFuture<Long> fresh = request.getSerializable()
                 ? context.reached(request.getAtLeastRevision())
@@ -123,6 +129,7 @@ public final class ConfigDelivery extends Subscription {
             throw ConfigRequests.invalid("request", "ack", "a start request before any ack");
         }
         ConfigRequests.entry(running.namespace(), ack.getKey());
+        ResolutionIds.validate("ack.resolution", ack.getResolution());
         if (!running.mayAcknowledge(EntryName.of(running.namespace(), ack.getKey())) || ack.getVersion() <= 0) {
             throw ConfigRequests.invalid(
                     "ack",
@@ -156,6 +163,8 @@ public final class ConfigDelivery extends Subscription {
                 endTurnToLoad();
             } else if (states.hasNext()) {
                 plan(running, states.next());
+            } else if (resolved != null && !resolved.isEmpty()) {
+                resolve(resolved);
             } else if (!snapshotEndSent) {
                 snapshotEndSent = true;
                 inStep = true;
@@ -170,6 +179,7 @@ public final class ConfigDelivery extends Subscription {
         return ConfigSubscribeResponse.newBuilder()
                 .setHeader(context.headers().at(reached))
                 .setInStep(inStep)
+                .setResolved(resolved != null)
                 .setAckDelayMs(context.subscriptions().ackDelayMillis())
                 .build()
                 .toByteString()
@@ -186,6 +196,9 @@ public final class ConfigDelivery extends Subscription {
             });
             return true;
         }
+        if (resolved != null) {
+            return nextAffected(running);
+        }
         ConfigSubscriberState.Batch batch = running.next();
         if (batch == null) {
             return false;
@@ -198,26 +211,54 @@ public final class ConfigDelivery extends Subscription {
         return true;
     }
 
+    /** A resolving subscriber skips to the current state, at which all its entries are resolved together. */
+    private boolean nextAffected(ConfigSubscriberState running) {
+        if (!running.hasQueued()) {
+            return false;
+        }
+        occasion = DeliveryPlan.Trigger.CHANGED;
+        context.view().withStableState(revision -> {
+            reached = Math.max(reached, revision);
+            states = running.takeAffected(context.view()).iterator();
+        });
+        return true;
+    }
+
+    private void resolve(ResolvedChanges changes) {
+        if (changes.isLiteral()) {
+            changes.finish(changes.takeLiteral(), ready::add);
+            return;
+        }
+        historySent = new CompletableFuture<>();
+        await(subscriber().turnToLoad(historySent), () -> {
+            CompletableFuture<ResolvedChanges.Part> part = changes.load(reached);
+            await(part, () -> changes.finish(part.join(), ready::add));
+        });
+    }
+
     private void plan(ConfigSubscriberState running, EntryState state) {
         Long known = running.knownVersion(state.name());
-        DeliveryPlan plan = EntryState.isSecret(state) && !admitsSecret(running, state.name())
-                ? DeliveryPlan.absent(known)
-                : DeliveryPlan.of(state, running.instance(), known, occasion);
+        boolean hidden = EntryState.isSecret(state) && !admitsSecret(running, state.name());
+        DeliveryPlan plan =
+                hidden ? DeliveryPlan.absent(known) : DeliveryPlan.of(state, running.instance(), known, occasion);
+        EntryVersion target = hidden ? null : state.versionFor(running.instance());
         running.track(state);
+        if (resolved != null) {
+            resolved.add(state, plan, target);
+            return;
+        }
         if (plan.nothing()) {
+            // After a reconnection, the subscriber has this version although this stream never sends it.
+            if (target != null && !target.deleted() && (!target.cached() || mayLeadToSecret(target.entry()))) {
+                running.markHoldsSecret();
+            }
             return;
         }
         ConfigChangeKind kind = Objects.requireNonNull(plan.kind());
         running.sent(state.name(), plan.number());
         EntryVersion version = plan.version();
         if (version == null) {
-            ready.add(change(
-                    running,
-                    ConfigEntry.newBuilder()
-                            .setKey(state.name().toKey())
-                            .setDeleted(true)
-                            .build(),
-                    kind));
+            ready.add(change(running, absent(state.name()), kind));
             return;
         }
         if (plan.from() == 0 && version.cached() && !version.entry().getMasked()) {
@@ -228,14 +269,27 @@ public final class ConfigDelivery extends Subscription {
         await(subscriber().turnToLoad(historySent), () -> load(running, state.name(), plan, kind));
     }
 
+    /** Tells a subscriber that an entry no longer exists for it. */
+    static ConfigEntry absent(EntryName name) {
+        return ConfigEntry.newBuilder().setKey(name.toKey()).setDeleted(true).build();
+    }
+
+    private boolean mayLeadToSecret(ConfigEntry entry) {
+        return context.resolutions().mayLeadToSecret(entry);
+    }
+
     /**
      * Whether a secret entry is sent. A subscription that names it fails without the permission. One that covers its group
      * leaves it out, so that a new secret does not cut the group's other readers off.
      */
     private boolean admitsSecret(ConfigSubscriberState running, EntryName name) {
+        AccessTable permissions = context.authorizer().table();
         if (running.entries().contains(name)) {
             context.secrets().authorize(caller, SubscriberContext.SUBSCRIBE, name);
         } else if (!filter.allows(Secrets.permission(name))) {
+            if (resolved != null) {
+                running.deniedUnder(permissions);
+            }
             return false;
         }
         running.markHoldsSecret();
@@ -263,6 +317,10 @@ public final class ConfigDelivery extends Subscription {
     }
 
     private ChangeEncoder.Encoded change(ConfigSubscriberState running, ConfigEntry entry, ConfigChangeKind kind) {
+        // The subscriber may resolve the placeholders itself, with a read.
+        if (mayLeadToSecret(entry)) {
+            running.markHoldsSecret();
+        }
         return context.encoder().encode(entry, kind, running.withJson(), acceptsGzip);
     }
 }

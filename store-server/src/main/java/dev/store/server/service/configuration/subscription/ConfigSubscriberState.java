@@ -7,18 +7,26 @@ import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +59,7 @@ final class ConfigSubscriberState {
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>(1);
     private boolean lagged;
 
-    /** Whether the subscriber has a secret. Its error messages could quote it, also those about other entries. */
+    /** Whether the subscriber may have a secret. Its error messages could quote it, also those about other entries. */
     private volatile boolean holdsSecret;
 
     /** The version that was last sent, or else the one that the subscriber reported at the start. */
@@ -62,6 +70,12 @@ final class ConfigSubscriberState {
     private final Set<EntryName> deleted = new LinkedHashSet<>(0);
 
     private volatile boolean droppedDeleted;
+
+    /** Null unless the subscriber resolves placeholders. */
+    private final @Nullable UsedEntries used;
+
+    /** The oldest permissions under which a resolving subscriber was denied an entry that it still lacks; null if none. */
+    private final AtomicReference<@Nullable AccessTable> deniedUnder = new AtomicReference<>();
 
     /**
      * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
@@ -80,6 +94,7 @@ final class ConfigSubscriberState {
                         .build()
                 : subscription.getInstance();
         this.withJson = subscription.getWithJson();
+        this.used = subscription.getResolve() ? new UsedEntries() : null;
         this.onWork = onWork;
         this.onStop = onStop;
         subscription.getEntriesList().forEach(key -> entries.add(EntryName.of(namespace, key)));
@@ -93,6 +108,10 @@ final class ConfigSubscriberState {
             // exists.
             if (covers(name)) {
                 sent.put(name, version.getVersion());
+                if (used != null) {
+                    ResolutionIds.validate("known.resolution", version.getResolution());
+                    used.known(name, version.getResolution());
+                }
             }
         }
     }
@@ -105,6 +124,22 @@ final class ConfigSubscriberState {
 
     CanaryCandidate instance() {
         return instance;
+    }
+
+    ConfigInstance description() {
+        return description;
+    }
+
+    @Nullable
+    UsedEntries used() {
+        return used;
+    }
+
+    /** The number of the version that the subscriber should run now; 0 if the entry does not exist for it. */
+    long targetNumber(ConfigView view, EntryName name) {
+        EntryState state = view.entry(name);
+        EntryVersion target = state == null ? null : state.versionFor(instance);
+        return target == null || target.deleted() ? 0 : target.number();
     }
 
     String principal() {
@@ -226,6 +261,45 @@ final class ConfigSubscriberState {
         }
     }
 
+    /**
+     * Empties the queue of a resolving subscriber, and returns the current states of its entries that have changed, or
+     * that use a changed entry. The view must be locked.
+     */
+    List<EntryState> takeAffected(ConfigView view) {
+        Map<EntryName, EntryState> changed = new HashMap<>();
+        for (Batch batch = next(); batch != null; batch = next()) {
+            batch.states().forEach(state -> changed.put(state.name(), state));
+        }
+        Map<EntryName, EntryState> affected = new TreeMap<>();
+        changed.forEach((name, state) -> {
+            if (covers(name)) {
+                affected.put(name, state);
+            }
+            for (EntryName outer : Objects.requireNonNull(used).usersOf(name)) {
+                affected.computeIfAbsent(outer, view::entry);
+            }
+        });
+        return List.copyOf(affected.values());
+    }
+
+    boolean hasQueued() {
+        synchronized (waiting) {
+            return !waiting.isEmpty();
+        }
+    }
+
+    void deniedUnder(AccessTable permissions) {
+        deniedUnder.compareAndSet(null, permissions);
+    }
+
+    void retryIfDenied(AccessTable permissions) {
+        AccessTable before = deniedUnder.get();
+        if (before != null && before != permissions) {
+            deniedUnder.set(null);
+            markLagged();
+        }
+    }
+
     /** Returns and clears the flag that says that changes were dropped. */
     boolean takeLagged() {
         synchronized (waiting) {
@@ -239,15 +313,24 @@ final class ConfigSubscriberState {
         holdsSecret = true;
     }
 
-    void acknowledged(ConfigAck ack, long atMs) {
+    /** A subscriber's error message, in the form that others may see. */
+    String visibleFailure(String failure) {
+        return holdsSecret && !failure.isEmpty() ? WITHHELD : failure;
+    }
+
+    /** Records an acknowledgement with its visible failure, and returns the versions to which that is attributed. */
+    Map<EntryName, Long> acknowledged(ConfigAck ack, String failure, long atMs) {
         EntryName name = EntryName.of(namespace, ack.getKey());
         Running before = running.get(name);
         running.put(
                 name,
-                ack.getFailure().isEmpty()
+                failure.isEmpty()
                         ? new Running(ack.getVersion(), atMs, "")
-                        : new Running(
-                                before == null ? 0 : before.version, atMs, holdsSecret ? WITHHELD : ack.getFailure()));
+                        : new Running(before == null ? 0 : before.version, atMs, failure));
+        if (used != null) {
+            return used.acknowledged(name, ack, failure, atMs);
+        }
+        return failure.isEmpty() ? Map.of() : Map.of(name, ack.getVersion());
     }
 
     /** The number of entries whose last acknowledgement reported a failure, or success if {@code failed} is false. */
@@ -257,8 +340,25 @@ final class ConfigSubscriberState {
                 .count();
     }
 
-    ConfigReceipt rolloutStatus(EntryName name) {
-        ConfigReceipt.Builder rolloutStatus = ConfigReceipt.newBuilder().setInstance(description);
+    /** The rollout status of an entry. If the subscriber gets the entry in several ways, it is that of the worst one. */
+    Optional<ConfigReceipt.Builder> rolloutStatus(EntryName name, ConfigView view) {
+        long target = targetNumber(view, name);
+        List<ConfigReceipt.Builder> ways = new ArrayList<>();
+        if (covers(name)) {
+            ways.add(ownStatus(name, view));
+        }
+        if (used != null) {
+            ways.addAll(used.rolloutStatus(name));
+        }
+        return ways.stream()
+                .min(Comparator.comparing(
+                                (ConfigReceipt.Builder way) -> way.getFailure().isEmpty())
+                        .thenComparing(way -> way.getRunningVersion() == target))
+                .map(worst -> worst.setInstance(description).setMeantVersion(target));
+    }
+
+    private ConfigReceipt.Builder ownStatus(EntryName name, ConfigView view) {
+        ConfigReceipt.Builder rolloutStatus = ConfigReceipt.newBuilder();
         Long version = knownVersion(name);
         if (version != null) {
             rolloutStatus.setSentVersion(version);
@@ -270,7 +370,10 @@ final class ConfigSubscriberState {
                     .setAcknowledgedAtMs(run.atMs)
                     .setFailure(run.failure);
         }
-        return rolloutStatus.build();
+        if (used != null) {
+            used.correct(name, rolloutStatus, other -> targetNumber(view, other));
+        }
+        return rolloutStatus;
     }
 
     void stop() {

@@ -78,8 +78,8 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
 
     private LocalReceiptsResponse local(EntryName name) {
         return LocalReceiptsResponse.newBuilder()
-                .addAllReceipts(subscriptions.rolloutStatus(
-                        name, view.entry(name), replica.info().name()))
+                .addAllReceipts(
+                        subscriptions.rolloutStatus(name, view, replica.info().name()))
                 .build();
     }
 
@@ -130,6 +130,7 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
         EntryName name =
                 ConfigRequests.entry(caller.namespace(), request.getAck().getKey());
         ConfigRequests.text("instance_id", request.getInstanceId());
+        ResolutionIds.validate("ack.resolution", request.getAck().getResolution());
         if (request.getInstanceId().isEmpty() || request.getAck().getVersion() <= 0) {
             throw ConfigRequests.invalid("request", "incomplete", "instance_id and ack.version");
         }

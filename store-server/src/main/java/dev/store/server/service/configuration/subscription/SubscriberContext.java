@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** The dependencies that all subscriber streams share. */
@@ -31,6 +32,7 @@ public record SubscriberContext(
         ResponseHeaders headers,
         JsonCache json,
         ChangeEncoder encoder,
+        SharedResolutions resolutions,
         LongSupplier clock,
         Quotas quotas,
         Secrets secrets,
@@ -82,6 +84,18 @@ public record SubscriberContext(
                             .orElse(EntryState.none(name)))
                     .toList();
         });
+    }
+
+    /**
+     * Reads at a revision, or at the oldest later one that is not compacted. One change can wake all subscribers, so the
+     * read does not count against the queue of the read pool. A stream has only one such read at a time.
+     */
+    <T> CompletableFuture<T> readForStream(long revision, Function<ConfigKeyspaceReader, T> read) {
+        return records.reads().open(serializable(revision)).thenCompose(view -> CompletableFuture.completedFuture(view)
+                .thenApplyAsync(
+                        open -> read.apply(new ConfigKeyspaceReader(open, Math.max(revision, open.compactRevision()))),
+                        records.reads().pool().forStreams())
+                .whenComplete((done, failure) -> view.close()));
     }
 
     /**

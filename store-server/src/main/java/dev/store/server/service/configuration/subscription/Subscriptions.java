@@ -4,12 +4,12 @@ import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
+import dev.store.raft.access.AccessTable;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryState;
-import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes this member's configuration subscribers by entry and group. The thread that updates the in-memory view only
@@ -27,6 +26,9 @@ public final class Subscriptions implements ConfigView.Listener {
     private final Map<EntryName, Set<ConfigSubscriberState>> byEntry = new ConcurrentHashMap<>();
     /** Keyed by namespace and group, with an empty name. For a whole namespace, the group is empty too. */
     private final Map<EntryName, Set<ConfigSubscriberState>> byGroup = new ConcurrentHashMap<>();
+
+    /** The resolving subscribers whose placeholders use an entry. */
+    private final Map<EntryName, Set<ConfigSubscriberState>> byUse = new ConcurrentHashMap<>();
 
     private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
 
@@ -49,15 +51,30 @@ public final class Subscriptions implements ConfigView.Listener {
         if (subscriber.knownVersion(name) == null) {
             return;
         }
-        subscriber.acknowledged(ack, atMs);
-        if (!ack.getFailure().isEmpty()) {
-            // The rollout status has the failure in the form that others may see.
-            ConfigReceipt status = subscriber.rolloutStatus(name);
-            ConfigInstance instance = status.getInstance();
-            String who = instance.getId().isEmpty() ? instance.getAddress() : instance.getId();
-            rejections.rejected(
-                    name, ack.getVersion(), subscriber.instance(), subscriber.principal(), who, status.getFailure());
+        String failure = subscriber.visibleFailure(ack.getFailure());
+        rejected(subscriber, subscriber.acknowledged(ack, failure, atMs), failure);
+    }
+
+    /** Reports a failure, in the form that others may see, for each version to which it is attributed. */
+    void rejected(ConfigSubscriberState subscriber, Map<EntryName, Long> versions, String failure) {
+        ConfigInstance instance = subscriber.description();
+        String who = instance.getId().isEmpty() ? instance.getAddress() : instance.getId();
+        versions.forEach((name, version) ->
+                rejections.rejected(name, version, subscriber.instance(), subscriber.principal(), who, failure));
+    }
+
+    /** Starts or stops to queue the changes of a used entry for a subscriber. */
+    void use(ConfigSubscriberState subscriber, EntryName name, boolean uses) {
+        if (uses) {
+            join(byUse, name, subscriber);
+        } else {
+            leave(byUse, name, subscriber);
         }
+    }
+
+    /** Wakes the resolving subscribers that lacked a permission, if permissions have changed since. */
+    public void retryDenied(AccessTable permissions) {
+        all.forEach(subscriber -> subscriber.retryIfDenied(permissions));
     }
 
     void add(ConfigSubscriberState subscriber) {
@@ -70,6 +87,10 @@ public final class Subscriptions implements ConfigView.Listener {
         all.remove(subscriber);
         subscriber.entries().forEach(name -> leave(byEntry, name, subscriber));
         subscriber.groups().forEach(name -> leave(byGroup, name, subscriber));
+        UsedEntries used = subscriber.used();
+        if (used != null) {
+            used.names().forEach(name -> leave(byUse, name, subscriber));
+        }
     }
 
     private static void join(
@@ -112,29 +133,31 @@ public final class Subscriptions implements ConfigView.Listener {
         all.forEach(ConfigSubscriberState::markLagged);
     }
 
+    /** The subscribers of an entry, including those that use it through a placeholder. */
     private Set<ConfigSubscriberState> subscribers(EntryName name) {
         Set<ConfigSubscriberState> entry = byEntry.getOrDefault(name, Set.of());
         Set<ConfigSubscriberState> group = byGroup.getOrDefault(name.wholeGroup(), Set.of());
         Set<ConfigSubscriberState> namespace = byGroup.getOrDefault(new EntryName(name.namespace(), "", ""), Set.of());
-        if (group.isEmpty() && namespace.isEmpty()) {
+        Set<ConfigSubscriberState> using = byUse.getOrDefault(name, Set.of());
+        if (group.isEmpty() && namespace.isEmpty() && using.isEmpty()) {
             return entry;
         }
         Set<ConfigSubscriberState> union = new HashSet<>(entry);
         union.addAll(group);
         union.addAll(namespace);
+        union.addAll(using);
         return union;
     }
 
     /** The rollout status of an entry for this member's subscribers. */
-    List<ConfigReceipt> rolloutStatus(EntryName name, @Nullable EntryState state, String member) {
+    List<ConfigReceipt> rolloutStatus(EntryName name, ConfigView view, String member) {
         List<ConfigReceipt> rolloutStatus = new ArrayList<>();
         for (ConfigSubscriberState subscriber : subscribers(name)) {
             if (!subscriber.instance().id().isEmpty()) {
-                EntryVersion target = state == null ? null : state.versionFor(subscriber.instance());
-                rolloutStatus.add(subscriber.rolloutStatus(name).toBuilder()
-                        .setMember(member)
-                        .setMeantVersion(target == null || target.deleted() ? 0 : target.number())
-                        .build());
+                subscriber
+                        .rolloutStatus(name, view)
+                        .ifPresent(status ->
+                                rolloutStatus.add(status.setMember(member).build()));
             }
         }
         return rolloutStatus;
