@@ -162,6 +162,7 @@ test("making an entry secret removes its stored draft, and warns of the lost his
     expect(await kept(page)).not.toContain(MARKER);
     await button(page, "Review and publish").click();
     await expect(page.getByRole("dialog")).toContainText("its earlier versions are deleted");
+    await expect(page.getByRole("dialog")).toContainText("roles that may read it but not reveal it");
     await expect(page.getByLabel("Some subscribers first")).toHaveCount(0);
     await confirm(page);
     await expect(page.locator("store-config-content store-secret")).toBeVisible();

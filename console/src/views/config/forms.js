@@ -127,7 +127,7 @@ export function contentDiff(label, before, after, textOnly = false) {
         .contents=${[before, after]}
         .show=${diff}
     ></store-secret>`;
-    const becomesSecret = "The entry becomes secret, and its earlier versions are deleted. This cannot be undone.";
+    const becomesSecret = "The entry becomes secret, and its earlier versions are deleted.";
     return html`<div class="stack tight">
         ${after.secret && !before.secret && !textOnly ? notice("warning", becomesSecret) : nothing}
         ${before.withheld || after.withheld ? hidden : diff([before.text, after.text])}

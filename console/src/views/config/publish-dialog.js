@@ -1,5 +1,6 @@
 // The review before a publication: the diff, the reason, the audience, and the merge with a concurrent change.
 import { html, nothing } from "lit";
+import { call } from "../../core/api.js";
 import { toBase64 } from "../../core/bytes.js";
 import { count } from "../../core/format.js";
 import { route } from "../../core/router.js";
@@ -60,6 +61,11 @@ class Review {
     #startCanary = false;
     #update = () => {};
     /**
+     * The node's warnings about the readers that lose access, because the entry becomes secret.
+     * @type {string[]}
+     */
+    #lostAccess = [];
+    /**
      * The draft as it was before the last merge.
      * @type {Draft | undefined}
      */
@@ -81,6 +87,7 @@ class Review {
         // If this read fails, the compare-and-set of the write still detects a concurrent change.
         await this.#rebase(AbortSignal.timeout(FIRST_READ_MS)).catch(() => undefined);
         const approval = await rule;
+        this.#lostAccess = await this.#findLostAccess();
         const confirm = () =>
             this.#draft.base.canary ? "Update canary release" : this.#startCanary ? "Start canary release" : "Publish";
         return openDialog({
@@ -95,6 +102,21 @@ class Review {
             },
             submit: (values) => this.#submit(values),
         });
+    }
+
+    async #findLostAccess() {
+        const { base, content } = this.#draft;
+        // Creating an entry makes it secret if it was secret when it was deleted.
+        if (base.secret || (!content.secret && base.version !== "0")) return [];
+        const { format, text, secret } = content;
+        const drafts = [{ key: this.#key, type: typeOf(format), content: toBase64(text), secret }];
+        try {
+            const request = { namespace: this.#namespace, drafts, dry_run: true };
+            const { warnings } = await call("config/publish", request, { signal: AbortSignal.timeout(FIRST_READ_MS) });
+            return warnings.filter((warning) => / becomes secret(,| again)/.test(warning));
+        } catch {
+            return secret ? ["Readers without the permission to reveal lose access. The node has not named them."] : [];
+        }
     }
 
     /**
@@ -175,6 +197,7 @@ class Review {
         return html`${this.#concurrentChange(conflicts.length + fields.length)}
         ${fields.map((conflict) => this.#fieldConflict(conflict))}
         ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
+        ${this.#lostAccess.map((warning) => notice("warning", warning))}
         ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
         ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
         ${reasonFields(this.#options.reason, this.#options.onReason)} ${this.#audience()}`;

@@ -41,7 +41,7 @@ public final class Draft {
         return new Draft(draft.toBuilder().setDescription(description).build());
     }
 
-    /** Makes the entry secret: it is stored encrypted, and reading it needs the action reveal. This cannot be undone. */
+    /** Makes the entry secret: it is stored encrypted, and reading it needs the action reveal. Only an administrator can undo this. */
     public Draft secret() {
         return new Draft(draft.toBuilder().setSecret(true).build());
     }

@@ -10,6 +10,9 @@ import dev.store.api.v1.ConfigStartGrayRequest;
  * store the content as plain text. It does refuse an unknown type, so the type travels in {@code secret_type}.
  */
 public final class SecretEncoding {
+    /** Follows the entry's name in the warnings about what is lost by making it secret. A user confirms those. */
+    public static final String BECOMES_SECRET = " becomes secret";
+
     private static final int UNKNOWN_TYPE = -1;
 
     private SecretEncoding() {}

@@ -1,5 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.error.StoreException;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
@@ -50,6 +53,12 @@ final class ConfigPublish extends CallCommand {
             description = "Another entry to publish in the same release; may be repeated. --secret covers it too.")
     Map<String, String> with = new LinkedHashMap<>();
 
+    @Option(
+            names = "--plain",
+            order = 6,
+            description = "Make a secret ENTRY plain again. Needs the actions manage and reveal, and is audited.")
+    boolean plain;
+
     @Option(names = "--force", order = 7, description = "Create a new version even if nothing has changed.")
     boolean force;
 
@@ -75,7 +84,7 @@ final class ConfigPublish extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
-                .addDrafts(options.draft(context, target.entry, target.content))
+                .addDrafts(options.draft(context, target.entry, target.content).toBuilder().setPlain(plain))
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .setForce(force)
@@ -90,12 +99,18 @@ final class ConfigPublish extends CallCommand {
         if (review.isRequest() && !dryRun) {
             return review.submit(this, client, ReviewChange.newBuilder().setPublish(request));
         }
+        if (options.secret && !dryRun && !protection.yes) {
+            SecretChange.confirm(context, client, request.build());
+        }
         ConfigPublishResponse response = protection.send(
                 context,
                 keep -> client.unary(
                         ConfigMethods.publish(),
                         request.setKeepProtection(keep && !dryRun).build()),
                 ConfigPublishResponse::getWarningsList);
+        if (plain && !dryRun) {
+            SecretChange.requirePlain(client, request.build(), response);
+        }
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
         ContentWarnings.emptied(context, namespace(), request.getDraftsList(), response.getOutcomesList(), dryRun);
         return ExitCode.OK;

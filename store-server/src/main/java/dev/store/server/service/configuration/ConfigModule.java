@@ -95,7 +95,7 @@ public final class ConfigModule implements ServerModule {
         keys = manager;
         manager.start();
         ports.grpc().addInternal(manager);
-        Secrets secrets = new Secrets(manager, serverContext.authorizer());
+        Secrets secrets = new Secrets(manager, serverContext.authorizer(), new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS));
         References references = new References(view.references(), records, secrets, serverContext.authorizer());
         ConfigContext context = new ConfigContext(
                 view,

@@ -67,6 +67,11 @@ public final class CanaryChanges {
             this.endsCanary = endsCanary;
         }
 
+        @Override
+        public Set<String> warnings() {
+            return warnings;
+        }
+
         /** Records a step in its version, so that it is kept as long as the version. */
         void putStep(RecordCommand command, ConfigEntry version, Action action, String author, String comment) {
             command.put(

@@ -107,7 +107,9 @@ public final class ConfigWrites {
         EntryName name = ConfigRequests.entry(
                 caller.namespace(), request.hasDraft() ? request.getDraft().getKey() : request.getKey());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
-        if (request.hasDraft()) {
+        if (request.getDraft().getPlain()) {
+            throw ConfigRequests.invalid("plain", "true", "false in a canary release; publish the entry as plain first");
+        } else if (request.hasDraft()) {
             ConfigRequests.draft(request.getDraft());
         } else if (!request.hasRule()) {
             throw ConfigRequests.invalid("request", "neither draft nor rule", "at least one of them");

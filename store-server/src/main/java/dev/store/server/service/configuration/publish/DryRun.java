@@ -73,7 +73,7 @@ public final class DryRun {
         if (!order.force() && !release.differs(state, next)) {
             return outcome.build();
         }
-        if (next.getSecret()) {
+        if (next.getSecret() || (EntryState.isSecret(state) && before != 0)) {
             return outcome.setVersion(next.getVersion())
                     .setChanged(true)
                     .setDiff(Secrets.MASKED_DIFF)

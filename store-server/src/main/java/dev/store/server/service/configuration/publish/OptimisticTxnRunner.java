@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import java.util.Set;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
@@ -65,6 +66,11 @@ public final class OptimisticTxnRunner {
 
         /** Builds the response from the result alone, because an idempotent retry gets the stored result. */
         T response(CommandResult result);
+
+        /** The warnings about the versions that have been planned. */
+        default Set<String> warnings() {
+            return Set.of();
+        }
 
         /** Describes the protection that the latest plan removes from traffic policies and gateways. */
         default List<String> lostProtection() {

@@ -242,9 +242,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         }
         ConfigEntry version = next.build();
         check(item.name, version, restores);
-        if (SecretDrafts.becomesSecret(state, version)) {
-            warnings.addAll(secrets.warnings(item.name, state));
-        }
+        warnings.addAll(secrets.warnings(item, state, version));
         return version;
     }
 
@@ -283,8 +281,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         assumed = schemas;
     }
 
-    /** The warnings about the versions that have been planned. */
-    Set<String> warnings() {
+    @Override
+    public Set<String> warnings() {
         return warnings;
     }
 
@@ -311,6 +309,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     @Override
     public ConfigPublishResponse response(CommandResult result) {
+        secrets.audit(result.getRevision());
         return response(context, result).toBuilder()
                 .addAllWarnings(warnings)
                 .addAllWarnings(protection.committed())

@@ -52,6 +52,12 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
                     String.valueOf(request.getToVersion()),
                     "a version with content; this version is a deletion");
         }
+        if (old.getSecret() && !stored.entry(name).getSecret()) {
+            throw ConfigRequests.invalid(
+                    "to_version",
+                    String.valueOf(request.getToVersion()),
+                    "a plain version, because " + name + " is no longer secret; publish it with --secret first");
+        }
         return context.secrets().open(stored, name, old);
     }
 

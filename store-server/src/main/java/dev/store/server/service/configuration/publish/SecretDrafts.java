@@ -1,5 +1,11 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
+import dev.store.server.service.configuration.secret.LostReaders;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.internal.SecretEncoding;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEntry;
@@ -24,11 +30,16 @@ final class SecretDrafts {
     /** Replaces the description of such a difference, which quotes the value. */
     static final String SPRING_DIFFERENCE = "Spring reads a value differently than the schema does; put it in quotes";
 
+    private static final String PUBLISH = ConfigGrpc.getPublishMethod().getFullMethodName();
+
     private final ConfigContext context;
     private final Caller caller;
 
     /** For each entry, a version that is known to have the content of the draft. */
     private final Map<EntryName, Long> sameContent = new ConcurrentHashMap<>();
+
+    /** The secret entries that the latest attempt makes plain. */
+    private volatile List<EntryName> madePlain = List.of();
 
     SecretDrafts(ConfigContext context, Caller caller) {
         this.context = context;
@@ -37,11 +48,35 @@ final class SecretDrafts {
 
     /** Whether a draft results in a secret version. */
     static boolean isSecret(Publication.Item item, @Nullable EntryState state) {
-        return item.draft().getSecret() || EntryState.isSecret(state);
+        return item.draft().getSecret() || (EntryState.isSecret(state) && !item.draft().getPlain());
     }
 
-    /** Completes when the drafts can be encrypted and {@linkplain #hasSameContent compared}. */
+    /** Completes when the drafts can be encrypted and {@linkplain #hasSameContent compared}, or made plain. */
     CompletableFuture<?> prepare(List<Publication.Item> items, BaseStates bases) {
+        List<EntryName> plain = items.stream()
+                .filter(item -> item.draft().getPlain() && EntryState.isSecret(bases.state(item.name())))
+                .map(Publication.Item::name)
+                .toList();
+        madePlain = plain;
+        return plain.isEmpty()
+                ? prepareSecret(items, bases)
+                : context.secrets()
+                        .preparePlain(caller, PUBLISH, plain)
+                        .thenCompose(allowed -> prepareSecret(items, bases));
+    }
+
+    /** Records each entry that a committed publication has made plain as an administrative action. */
+    void audit(long revision) {
+        for (EntryName name : madePlain) {
+            ConfigPublishRequest request = ConfigPublishRequest.newBuilder()
+                    .setNamespace(name.namespace())
+                    .addDrafts(ConfigDraft.newBuilder().setKey(name.toKey()).setPlain(true))
+                    .build();
+            context.authorizer().recordAdminAction(caller, PUBLISH, request, revision);
+        }
+    }
+
+    private CompletableFuture<?> prepareSecret(List<Publication.Item> items, BaseStates bases) {
         List<Publication.Item> secret = items.stream()
                 .filter(item -> isSecret(item, bases.state(item.name())))
                 .toList();
@@ -95,15 +130,37 @@ final class SecretDrafts {
         return next.getSecret() && !EntryState.isSecret(state);
     }
 
-    /** The warnings for an entry that {@link #becomesSecret}. */
-    List<String> warnings(EntryName name, @Nullable EntryState state) {
+    /** The warnings about a version that changes whether its entry is secret, or is secret although nobody would expect it. */
+    List<String> warnings(Publication.Item item, @Nullable EntryState state, ConfigEntry next) {
+        EntryName name = item.name();
+        if (becomesSecret(state, next)) {
+            return conversionWarnings(name, state != null && state.modRevision() != 0);
+        } else if (state == null || !EntryState.isSecret(state)) {
+            return List.of();
+        } else if (!next.getSecret()) {
+            return List.of(name + " becomes plain, so it is stored unencrypted and every reader gets its content;"
+                    + " its earlier versions stay secret");
+        }
+        return state.isLive() || item.draft().getSecret()
+                ? List.of()
+                : List.of(name + SecretEncoding.BECOMES_SECRET + " again, because it was secret when it was deleted;"
+                        + " an administrator can publish it with --plain");
+    }
+
+    private List<String> conversionWarnings(EntryName name, boolean existed) {
         List<String> warnings = new ArrayList<>();
-        if (state != null && state.modRevision() != 0) {
-            warnings.add(name + ": its earlier versions are deleted, but the log and the backups still hold them"
-                    + " unencrypted; change the passwords that they contained");
+        if (existed) {
+            warnings.add(name + SecretEncoding.BECOMES_SECRET + ": its earlier versions are deleted, but the log and the"
+                    + " backups still hold them unencrypted; change the passwords that they contained");
         }
         if (context.authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
             warnings.add("access control is not enforced, so every client can read secret entries");
+        } else if (existed || name.group().equals(SpringCompatibilityCheck.GROUP)) {
+            // A Spring application gets the entries of its group without naming them, so a new one can lock it out too.
+            LostReaders lost = LostReaders.of(context.authorizer().table(), name);
+            if (existed || !lost.principals().isEmpty()) {
+                warnings.add(name + SecretEncoding.BECOMES_SECRET + ", so " + lost.describe());
+            }
         }
         return warnings;
     }

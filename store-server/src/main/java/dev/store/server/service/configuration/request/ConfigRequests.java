@@ -71,6 +71,9 @@ public final class ConfigRequests {
         if (draft.getTypeValue() < 0 || draft.getTypeValue() > 7) {
             throw invalid("type", String.valueOf(draft.getTypeValue()), "0 to 7");
         }
+        if (draft.getPlain() && draft.getSecret()) {
+            throw invalid("plain", "true", "not together with secret");
+        }
         if (draft.hasSecretType()) {
             throw invalid("secret_type", String.valueOf(draft.getSecretTypeValue()), "only with secret");
         }

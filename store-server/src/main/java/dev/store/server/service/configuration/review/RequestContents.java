@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.review;
 
+import java.util.function.Predicate;
 import dev.store.api.v1.ReviewChange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -25,15 +26,33 @@ record RequestContents(Secrets secrets) {
 
     /** The write of an open request. It may have secret content, which must not reach a caller unchecked. */
     RequestedWrite read(KeyspaceView view, StoredRequest request) {
-        KeyRecord row = view.get(Scope.records(request.namespace()).key(StoredRequest.contentKey(request.id())), 0)
-                .orElseThrow();
-        ChangeContentRecord record = StoredRequest.parse(ChangeContentRecord.parser(), row.value());
+        ChangeContentRecord record = stored(view, request);
         return RequestedWrite.of(
                 record.hasSealed()
                         ? StoredRequest.parse(
                                 ReviewChange.parser(),
                                 secrets.open(owner(request.namespace(), request.id()), record.getSealed()))
                         : record.getChange());
+    }
+
+    /**
+     * Selects the targets whose drafts may have been secret at the submission, although their entries are not secret now. Such an
+     * entry has been made plain or was purged since.
+     */
+    static Predicate<EntryName> formerSecrets(KeyspaceView view, StoredRequest request) {
+        boolean sealed = stored(view, request).hasSealed();
+        ConfigKeyspaceReader entries = new ConfigKeyspaceReader(view);
+        boolean stale = sealed && request.changedTarget(view).isPresent();
+        return name -> stale
+                && entries.head(name)
+                        .map(head -> head.revision() > request.row().createRevision())
+                        .orElse(true);
+    }
+
+    private static ChangeContentRecord stored(KeyspaceView view, StoredRequest request) {
+        KeyRecord row = view.get(Scope.records(request.namespace()).key(StoredRequest.contentKey(request.id())), 0)
+                .orElseThrow();
+        return StoredRequest.parse(ChangeContentRecord.parser(), row.value());
     }
 
     /** The name that binds a ciphertext to its request. No entry has it, because no group starts with a dot. */

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.review;
 
+import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
@@ -42,13 +43,15 @@ final class RequestDiffs {
     private final ConfigKeyspaceReader stored;
     private final RequestedWrite write;
     private final Secrets secrets;
+    private final Predicate<EntryName> formerSecrets;
     private final @Nullable Caller revealedTo;
 
     /** The room for diffs. The rest of the response is for the new contents that are shown instead of a diff. */
     private int bytesLeft = Limits.RESULT_BYTES - 2 * Limits.REQUEST_BYTES;
 
     /** @param revealedTo the caller that has asked for the diffs of secret entries; null to mask them */
-    RequestDiffs(KeyspaceView view, RequestedWrite write, Secrets secrets, @Nullable Caller revealedTo) {
+    RequestDiffs(KeyspaceView view, RequestedWrite write, Secrets secrets, @Nullable Caller revealedTo, Predicate<EntryName> formerSecrets) {
+        this.formerSecrets = formerSecrets;
         this.secrets = secrets;
         this.revealedTo = revealedTo;
         this.view = view;
@@ -83,7 +86,7 @@ final class RequestDiffs {
         if (next != null) {
             metadata(diff, base == null ? ConfigEntry.getDefaultInstance() : base, next);
         }
-        if (write.isSecret(stored, name)) {
+        if (write.isSecret(stored, name) || formerSecrets.test(name)) {
             if (revealedTo == null) {
                 diff.setMasked(true);
                 return;

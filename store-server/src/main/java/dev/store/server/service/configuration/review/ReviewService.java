@@ -188,7 +188,8 @@ public final class ReviewService implements BindableService {
                         view,
                         context.contents().read(view, stored),
                         context.config().secrets(),
-                        request.getReveal() ? caller : null);
+                        request.getReveal() ? caller : null,
+ RequestContents.formerSecrets(view, stored));
                 for (ReviewTarget target : response.getRequest().getTargetsList()) {
                     response.addDiffs(diffs.of(
                             new EntryName(caller.namespace(), target.getGroup(), target.getName()),

@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.review;
 
+import dev.store.server.service.configuration.secret.Secrets;
+import java.util.stream.Stream;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -78,6 +80,8 @@ final class Submission implements Change<ReviewSubmitResponse> {
                             .setBaseVersion(baseVersion(view, target)));
         }
         record.addAllWarnings(trial.lostProtection())
+                // Other warnings may quote content that the readers of the request must not see.
+.addAllWarnings(trial.warnings().stream().filter(Secrets::isAboutSecrecy).toList())
                 .addAllWarnings(new PlaceholderWarnings(view, caller.namespace()).about(write));
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
@@ -134,7 +138,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(result.getRevision()))
                 .setRequest(stored.toProto())
-                .addAllWarnings(stored.record().getWarningsList())
+                .addAllWarnings(Stream.concat(stored.record().getWarningsList().stream(), trial.warnings().stream()).distinct().toList())
                 .build();
     }
 }

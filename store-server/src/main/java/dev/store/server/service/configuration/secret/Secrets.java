@@ -1,5 +1,8 @@
 package dev.store.server.service.configuration.secret;
 
+import java.util.regex.Pattern;
+import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.core.records.FeatureLevelCheck;
 import com.google.protobuf.ByteString;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.AccessAction;
@@ -25,10 +28,15 @@ public final class Secrets {
     /** Stands in a diff for the lines of a secret version. */
     public static final String MASKED_DIFF = "@@ the content is secret @@\n";
 
+    private static final Pattern ABOUT_SECRECY = Pattern.compile("[^ :]+ becomes (secret|plain)");
+
     private final KeyManager keys;
     private final Authorizer authorizer;
+    private final FeatureLevelCheck plainAgain;
 
-    public Secrets(KeyManager keys, Authorizer authorizer) {
+    /** @param plainAgain the feature level from which all members expect secret versions in a plain entry */
+    public Secrets(KeyManager keys, Authorizer authorizer, FeatureLevelCheck plainAgain) {
+        this.plainAgain = plainAgain;
         this.keys = keys;
         this.authorizer = authorizer;
     }
@@ -42,6 +50,11 @@ public final class Secrets {
                 NameRange.of(name.toString()));
     }
 
+    /** Whether a warning of a publication says that an entry becomes secret or plain. Such a warning quotes no content. */
+    public static boolean isAboutSecrecy(String warning) {
+        return ABOUT_SECRECY.matcher(warning).lookingAt();
+    }
+
     /** Whether a caller may learn anything about the content of a secret entry. A denial is not reported. */
     public boolean mayReveal(Caller caller, EntryName name) {
         return authorizer.permissions(caller).allows(permission(name));
@@ -50,6 +63,15 @@ public final class Secrets {
     /** Call this before {@link #seal}. It fails with {@code NOT_READY} during an upgrade, or without a master key. */
     public CompletableFuture<?> prepare() {
         return keys.awaitDataKey();
+    }
+
+    /** Fails unless the caller may make these secret entries plain, and the cluster supports that. */
+    public CompletableFuture<?> preparePlain(Caller caller, String method, List<EntryName> names) {
+        for (EntryName name : names) {
+            authorizer.require(caller, method, ConfigPermissions.permission(AccessAction.ACCESS_ACTION_MANAGE, name));
+            authorize(caller, method, name);
+        }
+        return plainAgain.isReached().thenRun(() -> plainAgain.require("making a secret entry plain"));
     }
 
     /** Encrypts data that belongs to an entry. Fails with {@code NOT_READY} if this member lacks the key. */

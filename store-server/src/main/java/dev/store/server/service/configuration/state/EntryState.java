@@ -68,7 +68,7 @@ public record EntryState(
                 .build());
     }
 
-    /** Whether an entry exists or has existed as a secret one. */
+    /** Whether an entry is secret, or was when it was deleted. Older versions can be secret although it is not. */
     public static boolean isSecret(@Nullable EntryState state) {
         return state != null && state.record.getSecret();
     }

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.subscription;
 
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReadConsistency;
@@ -111,9 +112,11 @@ public record SubscriberContext(
         return records.reads().large(serializable(revision), view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             List<ConfigEntry> entries = new ArrayList<>();
+            // An entry that is plain again has subscribers that may not reveal its older versions.
+            boolean secret = stored.find(name).filter(ConfigRecord::getSecret).isPresent();
             boolean gap = plan.from() > 0
                     && !(between(stored, name, plan, entries)
-                            && entries.stream().allMatch(entry -> secrets.canOpen(stored, name, entry)));
+                            && entries.stream().allMatch(entry -> !entry.getSecret() || (secret && secrets.canOpen(stored, name, entry))));
             if (gap) {
                 entries.clear();
             }

@@ -1,0 +1,67 @@
+package dev.store.cli.configuration;
+
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.internal.SecretEncoding;
+import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.command.Context;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigGetRequest;
+import java.util.List;
+import java.io.IOException;
+
+/** The steps that {@code store config publish} adds when an entry becomes secret, or plain again. */
+final class SecretChange {
+    private SecretChange() {}
+
+    /** Shows a user at a terminal what is lost if entries become secret, and fails unless the user accepts that. */
+    static void confirm(Context context, BlockingClient client, ConfigPublishRequest request) throws IOException {
+        if (!ProtectionPrompt.isInteractive(context)) {
+            return;
+        }
+        List<String> losses = losses(client, request);
+        if (!losses.isEmpty()) {
+            ContentWarnings.fromServer(context, losses);
+            ProtectionPrompt.ask(context, "Continue?");
+        }
+    }
+
+    private static List<String> losses(BlockingClient client, ConfigPublishRequest request) {
+        ConfigPublishRequest dryRun =
+                request.toBuilder().clearOperation().setDryRun(true).build();
+        try {
+            return client.unary(ConfigMethods.publish(), dryRun).getWarningsList().stream()
+                    .filter(warning -> warning.contains(SecretEncoding.BECOMES_SECRET))
+                    .toList();
+        } catch (StoreException e) {
+            if (e.code() != ErrorCode.PERMISSION_DENIED) {
+                throw e;
+            }
+            // Unlike a publication, a dry run needs the action read.
+            return List.of("if the entry is not secret yet, it loses its history, and its readers without the action reveal");
+        }
+    }
+
+    /** Fails if the first entry is still secret, because an older member has ignored the field {@code plain}. */
+    static void requirePlain(BlockingClient client, ConfigPublishRequest request, ConfigPublishResponse response) {
+        ConfigOutcome outcome = response.getOutcomes(0);
+        ConfigGetRequest published = ConfigGetRequest.newBuilder()
+                .setNamespace(request.getNamespace())
+                .setKey(outcome.getKey())
+                .setVersion(outcome.getVersion())
+                .setMetadataOnly(true)
+                .build();
+        if (client.unary(ConfigMethods.get(), published).getEntry().getSecret()) {
+            throw new LocalFailure(
+                    "LOCAL_FAILURE",
+                    "version " + outcome.getVersion() + " is still secret, because the member does not know --plain",
+                    "Finish the upgrade of the cluster, and repeat the command.",
+                    ExitCode.NO);
+        }
+    }
+}
