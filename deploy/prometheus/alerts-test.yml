@@ -485,6 +485,24 @@ tests:
             exp_annotations:
               summary: "2 services have too few healthy instances"
               description: "Clients also receive their unhealthy instances. `store service list` marks these services."
+  - name: StoreChangeRequestWaits
+    interval: 1m
+    input_series:
+      - series: 'store_config_oldest_open_request_seconds{job="store",instance="n1"}'
+        values: '0+60x90'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: StoreChangeRequestWaits
+        exp_alerts: []
+      - eval_time: 80m
+        alertname: StoreChangeRequestWaits
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "A change request has waited for over an hour"
+              description: "Find it with `store config approval list`, and approve or reject it."
   - name: StoreConfigNotTakenOver
     interval: 1m
     input_series:

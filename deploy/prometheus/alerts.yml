@@ -160,6 +160,14 @@ groups:
         annotations:
           summary: "{{ $value }} services have too few healthy instances"
           description: "Clients also receive their unhealthy instances. `store service list` marks these services."
+      - alert: StoreChangeRequestWaits
+        expr: max by (namespace, job) (store_config_oldest_open_request_seconds) > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change request has waited for over an hour"
+          description: "Find it with `store config approval list`, and approve or reject it."
       - alert: StoreConfigNotTakenOver
         expr: sum by (namespace, job) (store_config_receipts{result="failed"}) > 0
         for: 5m

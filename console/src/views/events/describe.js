@@ -159,6 +159,16 @@ function release(event, noun) {
 
 /** @param {ChangeEvent} event */
 function configuration(event) {
+    const request = event.config?.request;
+    if (request) {
+        const others = request.targets.length > 1 ? ` · ${count(request.targets.length, "target")}` : "";
+        const waits = action(event) === "submitted";
+        return {
+            link: link(event, "approvals", { request: request.id }),
+            summary: `Change request ${request.id} ${waits ? "awaits approval" : action(event)}${others}`,
+            note: event.config?.comment,
+        };
+    }
     const entry = event.name.endsWith("/") ? undefined : event.name;
     if (event.part) {
         const schema = event.part === "schema";

@@ -69,7 +69,9 @@ function row(event, namespaces, exact) {
 function author(event) {
     const principal = event.principal || "anonymous";
     const named = event.config?.author;
-    return printable(named && named !== principal ? `${named} (${principal})` : principal);
+    const approver = event.config?.review?.approver;
+    const who = named && named !== principal ? `${named} (${principal})` : principal;
+    return printable(approver ? `${who}, approved by ${approver}` : who);
 }
 
 /** @param {Api<"ChangeEvent">} event */

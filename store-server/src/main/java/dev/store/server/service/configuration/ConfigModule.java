@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import dev.store.server.service.configuration.review.OpenRequests;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
@@ -58,6 +59,7 @@ public final class ConfigModule implements ServerModule {
     private final Subscriptions subscriptions = new Subscriptions();
     private final ConfigView view = new ConfigView(subscriptions);
     private final KeyringView keyring = new KeyringView();
+    private final OpenRequests openRequests = new OpenRequests();
     private final List<ContentRule> rules;
     private volatile @Nullable KeyManager keys;
     private @Nullable Topic<ConfigSubscribeRequest> topic;
@@ -79,7 +81,7 @@ public final class ConfigModule implements ServerModule {
 
     @Override
     public List<RecordView> views() {
-        return List.of(view, keyring);
+        return List.of(view, keyring, openRequests);
     }
 
     @Override
@@ -201,6 +203,7 @@ public final class ConfigModule implements ServerModule {
                         "Sum of the newest version numbers of all configuration entries, excluding deleted ones.",
                         versions);
         subscriptions.measure(metrics);
+        openRequests.measure(metrics, System.currentTimeMillis());
     }
 
     @Override

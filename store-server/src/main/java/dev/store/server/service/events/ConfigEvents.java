@@ -1,5 +1,9 @@
 package dev.store.server.service.events;
 
+import dev.store.raft.v1.ChangeRequestRecord;
+import dev.store.api.v1.ReviewTarget;
+import dev.store.api.v1.ConfigReview;
+import dev.store.api.v1.ChangeRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.ConfigCanaryStep;
@@ -34,16 +38,51 @@ final class ConfigEvents {
         }
         ConfigVersionRecord version = ConfigVersionRecord.parseFrom(change.value());
         if (version.getCanaryStepsCount() > 0) {
-            return step(change, version.getCanarySteps(version.getCanaryStepsCount() - 1));
+            ConfigCanaryStep step = version.getCanarySteps(version.getCanaryStepsCount() - 1);
+            ChangeEvent.Builder event = step(change, step);
+            return event != null && step.hasReview() ? reviewed(event, step.getReview()) : event;
         }
         // Older members rewrite a version without a step, and only for a promotion.
-        return entry(change)
+        ChangeEvent.Builder event = entry(change)
                 .setAction(change.isCreate() ? action(version.getCause()) : EventAction.EVENT_ACTION_CANARY_PROMOTED)
                 .setConfig(ChangeEvent.ConfigDetails.newBuilder()
                         .setVersion(RecordKey.number(change.key()))
                         .setFromVersion(version.getFromVersion())
                         .setAuthor(version.getAuthor())
                         .setComment(version.getComment()));
+        return change.isCreate() && version.hasReview() ? reviewed(event, version.getReview()) : event;
+    }
+
+    /** The approver's transaction makes an approved write, but the change is the requester's. */
+    static ChangeEvent.Builder reviewed(ChangeEvent.Builder event, ConfigReview review) {
+        event.getConfigBuilder().setReview(review);
+        return review.getRequestId() == 0 ? event : event.setPrincipal(review.getRequester());
+    }
+
+    /** Returns null if an old request was deleted, or a purge has marked an open one as stale. */
+    static ChangeEvent.@Nullable Builder request(StoredChange change) throws InvalidProtocolBufferException {
+        ChangeRequest request = ChangeRequestRecord.parseFrom(change.value()).getRequest();
+        boolean open = request.getState() == ChangeRequest.State.STATE_OPEN;
+        if (change.isDelete() || (open && !change.isCreate()) || request.getTargetsCount() == 0) {
+            return null;
+        }
+        return change.event(EventKind.EVENT_KIND_CONFIG, name(request.getTargets(0)))
+                .setPart("request")
+                .setAction(
+                        switch (request.getState()) {
+                            case STATE_APPROVED -> EventAction.EVENT_ACTION_APPROVED;
+                            case STATE_REJECTED -> EventAction.EVENT_ACTION_REJECTED;
+                            case STATE_WITHDRAWN -> EventAction.EVENT_ACTION_WITHDRAWN;
+                            default -> EventAction.EVENT_ACTION_SUBMITTED;
+                        })
+                .setConfig(ChangeEvent.ConfigDetails.newBuilder()
+                        .setAuthor(open ? request.getAuthor() : "")
+                        .setComment(open ? request.getComment() : request.getClosingComment())
+                        .setRequest(request));
+    }
+
+    static String name(ReviewTarget target) {
+        return target.getGroup() + "/" + target.getName();
     }
 
     /** Returns null if the event of the release's own record says everything. */

@@ -38,7 +38,7 @@ final class EventDecoder {
                 : event.setRevision(change.revision())
                         .setAtMs(change.atMs())
                         .setNamespace(ScopedKey.namespace(change.scopedKey()))
-                        .setPrincipal(change.by())
+                        .setPrincipal(event.getPrincipal().isEmpty() ? change.by() : event.getPrincipal())
                         .build();
     }
 
@@ -77,6 +77,7 @@ final class EventDecoder {
             case CONFIG_GRAY -> ConfigEvents.canary(change);
             case CONFIG_SCHEMA -> ConfigEvents.schema(change);
             case CONFIG_POLICY -> ConfigEvents.retention(change);
+            case CHANGE_REQUEST -> ConfigEvents.request(change);
             case LOCK_WAITER -> LockEvents.queueEntry(change);
             case BARRIER_PARTY -> LockEvents.party(change);
             case BARRIER -> LockEvents.barrier(change);
@@ -87,8 +88,8 @@ final class EventDecoder {
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
             case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
-            // Reviews belong in the audit log. An approval has the events of its write.
-            case APPROVAL_RULE, CHANGE_REQUEST, CHANGE_CONTENT -> null;
+            // Rules belong in the audit log.
+            case APPROVAL_RULE, CHANGE_CONTENT -> null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.
             case ZNODE, ZNODE_CHILDREN, ZNODE_SESSION, ZNODE_MULTI -> null;
         };

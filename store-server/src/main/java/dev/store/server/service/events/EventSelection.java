@@ -78,21 +78,30 @@ final class EventSelection {
     }
 
     boolean includes(ChangeEvent event) {
-        return kinds.contains(event.getKind())
-                && (namePart.isEmpty()
-                        || event.getName().toLowerCase(Locale.ROOT).contains(namePart))
-                && isAllowed.test(permission(event));
+        if (!kinds.contains(event.getKind())) {
+            return false;
+        } else if (!event.getConfig().hasRequest()) {
+            return matches(event.getName()) && isAllowed.test(permission(event, event.getName()));
+        }
+        List<String> targets = event.getConfig().getRequest().getTargetsList().stream()
+                .map(ConfigEvents::name)
+                .toList();
+        return targets.stream().anyMatch(this::matches)
+                && targets.stream().allMatch(target -> isAllowed.test(permission(event, target)));
     }
 
-    private static RequiredPermission permission(ChangeEvent event) {
+    private boolean matches(String name) {
+        return namePart.isEmpty() || name.toLowerCase(Locale.ROOT).contains(namePart);
+    }
+
+    private static RequiredPermission permission(ChangeEvent event, String name) {
         AccessKind kind = accessKind(event.getKind());
         return kind == AccessKind.ACCESS_KIND_ACCESS
                 ? RequiredPermission.of(kind, AccessAction.ACCESS_ACTION_READ)
-                : RequiredPermission.read(kind, event.getNamespace(), names(event));
+                : RequiredPermission.read(kind, event.getNamespace(), names(event, name));
     }
 
-    private static NameRange names(ChangeEvent event) {
-        String name = event.getName();
+    private static NameRange names(ChangeEvent event, String name) {
         return switch (event.getKind()) {
             case EVENT_KIND_KEY -> ConsulKeys.neededToList(event.getKey().getKey());
             case EVENT_KIND_TRAFFIC -> NameRange.of(PolicyParser.GROUP + "/" + name);

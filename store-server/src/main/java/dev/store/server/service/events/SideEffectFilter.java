@@ -1,5 +1,9 @@
 package dev.store.server.service.events;
 
+import java.util.HashMap;
+import java.util.Map;
+import dev.store.api.v1.ConfigReview;
+import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
@@ -10,7 +14,9 @@ import java.util.Set;
 
 /**
  * Drops events that are only a side effect of another event of the same revision. For example, promoting a canary release
- * deletes the record of the release, which alone would mean that it was aborted. Not thread-safe.
+ * deletes the record of the release, which alone would mean that it was aborted.
+ *
+ * <p>It also gives the writes of an approval their requester, if their own records do not name it. Not thread-safe.
  */
 final class SideEffectFilter {
     /** The instance or entry that an event is about, at one revision. */
@@ -27,11 +33,25 @@ final class SideEffectFilter {
     }
 
     private final Set<Subject> causes = new HashSet<>();
+
+    /** The approvals among the events, by revision. */
+    private final Map<Long, ConfigReview> approvals = new HashMap<>();
+
     private List<ChangeEvent> pending = new ArrayList<>();
 
     void add(ChangeEvent event) {
         if (isCause(event)) {
             causes.add(Subject.of(event));
+        }
+        if (event.getAction() == EventAction.EVENT_ACTION_APPROVED) {
+            ChangeRequest request = event.getConfig().getRequest();
+            approvals.put(
+                    event.getRevision(),
+                    ConfigReview.newBuilder()
+                            .setRequestId(request.getId())
+                            .setRequester(request.getRequester())
+                            .setApprover(request.getClosedBy())
+                            .build());
         }
         pending.add(event);
     }
@@ -53,10 +73,22 @@ final class SideEffectFilter {
             }
         }
         pending = undecided;
+        ready.replaceAll(this::withReview);
         if (complete) {
+            approvals.clear();
             causes.clear();
         }
         return ready;
+    }
+
+    private ChangeEvent withReview(ChangeEvent event) {
+        ConfigReview review = approvals.get(event.getRevision());
+        return review == null
+                        || !event.hasConfig()
+                        || event.getConfig().hasRequest()
+                        || event.getConfig().hasReview()
+                ? event
+                : ConfigEvents.reviewed(event.toBuilder(), review).build();
     }
 
     private static boolean isCause(ChangeEvent event) {
