@@ -69,3 +69,12 @@ export function printable(text) {
 export function shellQuote(text) {
     return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
+
+/**
+ * A principal with the name that its identity provider gave it. The name alone could be anybody's.
+ * @param {string} principal
+ * @param {string} [name]
+ */
+export function person(principal, name) {
+    return name ? `${name} <${principal}>` : principal;
+}

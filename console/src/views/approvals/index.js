@@ -2,6 +2,7 @@ import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { call } from "../../core/api.js";
 import { loadStyles } from "../../core/element.js";
+import { person } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
@@ -73,7 +74,7 @@ export default class ApprovalsView extends View {
                     {
                         label: "Submitted",
                         cell: (row) =>
-                            html`<bdi>${row.requester}</bdi><br /><small>${time(row.submitted_at_ms)}</small>`,
+                            html`<bdi>${person(row.requester, row.requester_name)}</bdi><br /><small>${time(row.submitted_at_ms)}</small>`,
                     },
                     { label: "State", cell: stateBadge },
                 ],

@@ -2,6 +2,7 @@
 import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
 import { toText } from "../../core/bytes.js";
+import { person } from "../../core/format.js";
 import { href, route } from "../../core/router.js";
 import { labelLines } from "./labels.js";
 
@@ -127,7 +128,7 @@ export function headOf(entry) {
         version,
         newest: version,
         canary: false,
-        author: entry.author || entry.principal || "anonymous",
+        author: entry.author || person(entry.principal, entry.principal_name) || "anonymous",
         reason,
     };
 }
@@ -212,9 +213,10 @@ export function hasReason(failure, reason) {
 
 /**
  * The author of a version. Anybody can state any author, so the authenticated principal is shown too.
- * @param {{author: string, principal: string}} entry
+ * @param {{author: string, principal: string, principal_name?: string}} entry
  */
-export function authorOf({ author, principal }) {
+export function authorOf({ author, principal: id, principal_name: name }) {
+    const principal = person(id, name);
     const both = author && principal && principal !== "anonymous" && author !== principal;
     return html`<bdi>${author || principal || "anonymous"}</bdi>
         ${both ? html`<small>(signed in as ${principal})</small>` : nothing}`;

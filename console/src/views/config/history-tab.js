@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { person } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href, hrefWith, navigate } from "../../core/router.js";
 import { badge, errorNotice, inputValue, loaded, time } from "../../ui/parts.js";
@@ -194,8 +195,8 @@ function reviewOf(review) {
     return reason
         ? html`<br /><small><strong>Approval overridden:</strong> <bdi>${reason}</bdi></small>`
         : html`<br /><small
-                  >Approved by <bdi>${approver}</bdi> in
-                  <a href=${href("approvals", { request: id })}>request ${id}</a> of <bdi>${requester}</bdi></small
+                  >Approved by <bdi>${person(approver, review.approver_name)}</bdi> in
+                  <a href=${href("approvals", { request: id })}>request ${id}</a> of <bdi>${person(requester, review.requester_name)}</bdi></small
               >`;
 }
 

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 /** Base class of the commands that approve or reject a change request. */
 @Command
 abstract class ConfigApprovalDecision extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The number of the request.")
-    long id;
+    @Parameters(index = "0", paramLabel = "ID", description = "The number of the request, or its last digits, as in ..100.")
+    String id = "";
 
     @Option(
             names = {"-m", "--comment"},
@@ -40,7 +40,7 @@ abstract class ConfigApprovalDecision extends CallCommand {
                 ReviewDecisionRequest.newBuilder()
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())
-                        .setId(id)
+                        .setId(ShortNumbers.request(client, namespace(), id))
                         .setComment(comment)
                         .build());
         ChangeRequest request = response.getRequest();
@@ -57,7 +57,7 @@ abstract class ConfigApprovalDecision extends CallCommand {
             }
             context.println(json.endArray().endObject().take());
         } else {
-            context.println("request " + id + " " + RequestText.state(request) + ": "
+            context.println("request " + request.getId() + " " + RequestText.state(request) + ": "
                     + RequestText.change(request, namespace()));
             ConfigText.printOutcomes(this, revision, response.getOutcomesList(), false);
         }

@@ -26,7 +26,7 @@ final class ConfigApprovalList extends CallCommand {
             .cell("ID", request -> String.valueOf(request.getId()))
             .cell("STATE", RequestText::state)
             .cell("WHEN", request -> Text.time(request.getSubmittedAtMs()))
-            .cell("WHO", ChangeRequest::getRequester)
+            .cell("WHO", request -> RequestText.person(request.getRequester(), request.getRequesterName()))
             .cell("CHANGE", RequestText::change)
             .cell("WHY", ChangeRequest::getComment)
             .flexible();

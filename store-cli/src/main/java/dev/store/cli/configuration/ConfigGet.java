@@ -32,8 +32,8 @@ final class ConfigGet extends CallCommand {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--version", paramLabel = "N", order = 1, description = "Version to print. Default: the newest.")
-    long version;
+    @Option(names = "--version", paramLabel = "N", order = 1, description = "Version to print, or its last digits, as in ..100. Default: the newest.")
+    String version = "0";
 
     @Option(names = "--resolve", order = 2, description = "Resolve placeholders such as $${group/name:key}.")
     boolean resolve;
@@ -57,7 +57,7 @@ final class ConfigGet extends CallCommand {
                 .setNamespace(namespace())
                 .setRead(read.options())
                 .setKey(ConfigText.key(entry))
-                .setVersion(version)
+                .setVersion(ShortNumbers.version(client, namespace(), entry, version))
                 .setResolve(resolve)
                 .setWithJson(tree);
         if (identity.given()) {

@@ -87,13 +87,13 @@ public final class ConfigHistory extends CallCommand {
             text.append(text.isEmpty() ? "" : "; ").append(RequestText.review(version.getReview()));
         }
         for (ConfigCanaryStep step : version.getCanaryStepsList()) {
+            String who = RequestText.person(principal(step), step.getPrincipalName());
             text.append(text.isEmpty() ? "" : "; ")
                     .append(action(step).replace('_', ' '))
                     .append(" by ")
                     .append(
                             step.getAuthor().isEmpty()
-                                    ? principal(step)
-                                    : step.getAuthor() + " (" + principal(step) + ")")
+? who : step.getAuthor() + " (" + who + ")")
                     .append(step.getComment().isEmpty() ? "" : ": " + step.getComment())
                     .append(step.hasReview() ? " (" + RequestText.review(step.getReview()) + ")" : "");
         }

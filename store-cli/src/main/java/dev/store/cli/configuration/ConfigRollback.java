@@ -28,8 +28,8 @@ final class ConfigRollback extends CallCommand {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "The version to restore.")
-    long version;
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The version to restore, or its last digits, as in ..100.")
+    String version = "";
 
     @Option(
             names = "--expect",
@@ -59,7 +59,7 @@ final class ConfigRollback extends CallCommand {
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
                 .setKey(ConfigText.key(entry))
-                .setToVersion(version)
+                .setToVersion(ShortNumbers.version(client, namespace(), entry, version))
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
         if (expect != null) {

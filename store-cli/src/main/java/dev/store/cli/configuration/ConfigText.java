@@ -103,7 +103,7 @@ public final class ConfigText {
 
     /** Formats the self-declared author of a version together with the authenticated principal. */
     public static String authorAndPrincipal(ConfigEntry entry) {
-        String principal = origin(entry).principal();
+        String principal = RequestText.person(origin(entry).principal(), entry.getPrincipalName());
         return entry.getAuthor().isEmpty() ? principal : entry.getAuthor() + " (" + principal + ")";
     }
 

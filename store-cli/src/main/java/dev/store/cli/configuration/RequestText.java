@@ -17,6 +17,11 @@ final class RequestText {
         return request.getState().name().replace("STATE_", "").toLowerCase(Locale.ROOT);
     }
 
+    /** A principal with its display name, if it has one. The name alone could be anybody's. */
+    static String person(String principal, String displayName) {
+        return displayName.isEmpty() ? principal : displayName + " <" + principal + ">";
+    }
+
     /** Summarizes a request, as in "publish pay/limits.yaml". */
     static String change(ChangeRequest request) {
         String named = request.getTargetsList().stream()
@@ -52,14 +57,16 @@ final class RequestText {
                 .field("submitted_at_ms", request.getSubmittedAtMs())
                 .field("closed_by", request.getClosedBy())
                 .field("closing_comment", request.getClosingComment())
-                .field("closed_at_ms", request.getClosedAtMs());
+                .field("closed_at_ms", request.getClosedAtMs())
+.field("requester_name", request.getRequesterName())
+.field("closed_by_name", request.getClosedByName());
     }
 
     static String review(ConfigReview review) {
         return review.getRequestId() == 0
                 ? "approval overridden: " + review.getOverrideReason()
-                : "request " + review.getRequestId() + " of " + review.getRequester() + ", approved by "
-                        + review.getApprover();
+                : "request " + review.getRequestId() + " of " + person(review.getRequester(), review.getRequesterName()) + ", approved by "
+                        + person(review.getApprover(), review.getApproverName());
     }
 
     /** Writes the field {@code review} into the current JSON object, unless the review is empty. */

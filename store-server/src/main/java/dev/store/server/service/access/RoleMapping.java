@@ -1,5 +1,6 @@
 package dev.store.server.service.access;
 
+import java.util.stream.Stream;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
@@ -23,6 +24,8 @@ final class RoleMapping {
 
     private static final int MAX_SUBJECT_CHARACTERS = 512;
     private static final Pattern SUBJECT = Pattern.compile("\\P{C}{1," + MAX_SUBJECT_CHARACTERS + "}");
+
+    private static final Pattern DISPLAY_NAME = Pattern.compile("[^\\p{C}\\p{Zl}\\p{Zp}]{1,128}");
 
     private RoleMapping() {}
 
@@ -50,7 +53,17 @@ final class RoleMapping {
         return new Identity(
                 AccessTable.PROVIDER_PREFIX + provider.name() + ":" + subject,
                 0,
-                new AuthClaims(List.copyOf(roles), expiresAtMs, ""));
+                new AuthClaims(List.copyOf(roles), expiresAtMs, "", displayName(claims, subject)));
+    }
+
+    /** The first usable standard claim (OpenID Connect Core 1.0, section 5.1); empty if it only repeats the subject. */
+    static String displayName(Claims claims, String subject) {
+        return Stream.of("name", "preferred_username", "email")
+                .map(claim -> claims.find(claim) instanceof String text ? text.strip() : "")
+                .filter(DISPLAY_NAME.asMatchPredicate())
+                .findFirst()
+                .filter(name -> !name.equals(subject))
+                .orElse("");
     }
 
     /** A template yields only roles that an administrator created, never a built-in one. */

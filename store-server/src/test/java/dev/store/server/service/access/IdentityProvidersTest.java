@@ -1,5 +1,18 @@
 package dev.store.server.service.access;
 
+import dev.store.api.v1.ConfigHistoryRequest;
+import dev.store.api.v1.ReviewDecisionRequest;
+import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewSubmitRequest;
+import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ChangeRequest;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.Grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -164,6 +177,39 @@ class IdentityProvidersTest {
         assertShopTeam(plain(), token, "idp:keycloak:f:1a2b:alice");
         assertThat(keycloakRoles(DEVELOPER)).isEmpty();
         assertThat(keycloakRoles("\"groups\": [\"/shop\"]")).isEmpty();
+    }
+
+    @Test
+    void requestsAndTheHistoryKeepTheNamesOfPeople() throws Exception {
+        String alice = providers.keycloak(
+                providers.keycloakKey, "1f0c", DEVELOPER + ", \"groups\": [\"/shop\"], \"name\": \"Alice Ng\"");
+        administrator.changeRole(OneSecuredNode.role("team-shop").toBuilder().setCreate(false)
+                .addAddGrants(Grant.newBuilder()
+                        .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
+                        .addActions(AccessAction.ACCESS_ACTION_WRITE))
+                .build());
+        ConfigKey key = ConfigKey.newBuilder().setGroup("names").setName("a").build();
+        ConfigPublishRequest write = ConfigPublishRequest.newBuilder()
+                .addDrafts(ConfigDraft.newBuilder().setKey(key))
+                .setForce(true)
+                .build();
+        String admin = providers.serviceAccount(providers.kubernetesKey, "ops", "admin");
+
+        OneSecuredNode.as(alice, ConfigGrpc.newBlockingStub(plain())).publish(write);
+        ChangeRequest request = OneSecuredNode.as(alice, ReviewGrpc.newBlockingStub(plain()))
+                .submit(ReviewSubmitRequest.newBuilder()
+                        .setChange(ReviewChange.newBuilder().setPublish(write))
+                        .build())
+                .getRequest();
+        OneSecuredNode.as(admin, ReviewGrpc.newBlockingStub(plain()))
+                .approve(ReviewDecisionRequest.newBuilder().setId(request.getId()).build());
+
+        assertThat(request.getRequesterName()).isEqualTo("Alice Ng");
+        assertThat(OneSecuredNode.as(admin, ConfigGrpc.newBlockingStub(plain()))
+                        .history(ConfigHistoryRequest.newBuilder().setKey(key).build())
+                        .getVersionsList())
+                .map(version -> version.getPrincipalName() + " " + version.getPrincipal())
+                .containsExactly("Alice Ng idp:keycloak:1f0c", "Alice Ng idp:keycloak:1f0c");
     }
 
     @Test

@@ -92,6 +92,13 @@ class OidcClientTest {
     }
 
     @Test
+    void aUserWithoutOfflineAccessGetsAdvice() {
+        String refusal = "error=not_allowed&error_description=Offline+tokens+not+allowed&state=" + attempt.getState();
+
+        assertRefused(() -> newMember().finish(attempt, refusal), "scopes: [profile, email]");
+    }
+
+    @Test
     void anIdTokenWithWrongClaimsOrAnUnknownKeyIsRefused() throws Exception {
         OidcClient member = newMember();
         for (Map.Entry<String, String> wrong : Map.of("nonce", "other", "aud", "api", "iss", "https://other.test")

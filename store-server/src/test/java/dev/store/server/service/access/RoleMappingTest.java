@@ -39,6 +39,15 @@ class RoleMappingTest {
         assertThat(claims.values("kubernetes.io.pod.name")).isEmpty();
     }
 
+    @Test
+    void aDisplayNameIsOnePrintableLineThatSaysMoreThanTheSubject() {
+        for (Object unusable : List.of("a\nb", "x".repeat(129), " ", 7L)) {
+            assertThat(RoleMapping.displayName(new Claims(Map.of("name", unusable, "preferred_username", "al")), "1f"))
+                    .isEqualTo("al");
+        }
+        assertThat(RoleMapping.displayName(new Claims(Map.of("email", "a@b.org")), "a@b.org")).isEmpty();
+    }
+
     private static String text(Random random, String letters) {
         StringBuilder text = new StringBuilder();
         random.ints(random.nextInt(7), 0, letters.length()).forEach(i -> text.append(letters.charAt(i)));

@@ -156,7 +156,8 @@ final class ApprovalCheck {
         RecordCreator publisher = stamp.publisher();
         if (publisher != null) {
             stamped.setPrincipal(RecordCreator.stored(publisher.principal()))
-                    .setFromAddress(publisher.address())
+                    .setPrincipalName(stamp.review().getRequesterName())
+.setFromAddress(publisher.address())
                     .setFromInterface(publisher.via());
         }
         return stamped.setReview(stamp.review()).build();

@@ -74,7 +74,8 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                     item.name.versionKey(number),
                     EntryVersion.record(attribution.toBuilder()
                             .setCause(ConfigCause.CONFIG_CAUSE_DELETE)
-                            .setFromAddress(caller.address())
+                            .setPrincipalName(caller.claims().displayName())
+.setFromAddress(caller.address())
                             .setFromInterface(caller.recordedVia())
                             .build()));
             PublishValidator.deleteOldVersions(command, item.name, state, firstKept);

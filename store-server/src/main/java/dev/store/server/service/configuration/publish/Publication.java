@@ -232,7 +232,8 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 .setFromVersion(from.fromVersion)
                 .setAuthor(from.author)
                 .setComment(from.comment)
-                .setFromAddress(from.by.address())
+                .setPrincipalName(from.by.claims().displayName())
+.setFromAddress(from.by.address())
                 .setFromInterface(from.by.recordedVia());
         ConfigEntry kept = kept(state);
         boolean restores = from.cause == ConfigCause.CONFIG_CAUSE_ROLLBACK;

@@ -73,7 +73,9 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
                 ConfigReview.newBuilder()
                         .setRequestId(request.id())
                         .setRequester(request.requester())
-                        .setApprover(caller.principal())
+                        .setRequesterName(request.record().getRequest().getRequesterName())
+.setApprover(caller.principal())
+.setApproverName(caller.claims().displayName())
                         .build(),
                 new RecordCreator(
                         request.requester(),

@@ -203,7 +203,8 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
         closed.getRequestBuilder()
                 .setState(state)
                 .setClosedBy(RecordCreator.stored(by.principal()))
-                .setClosingComment(comment);
+                .setClosedByName(by.claims().displayName())
+.setClosingComment(comment);
         return command.whenModifiedAt(key(id()), row.modRevision())
                 .put(key(id()), closed.build())
                 .delete(contentKey(id()))

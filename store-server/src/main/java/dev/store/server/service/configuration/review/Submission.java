@@ -98,6 +98,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         .setState(ChangeRequest.State.STATE_OPEN)
                         .setKind(write.kind())
                         .setRequester(caller.principal())
+.setRequesterName(caller.claims().displayName())
                         .setAuthor(write.text("author"))
                         .setComment(write.text("comment")))
                 .addAllRequesterLineage(context.reviewers().lineage(caller.principal()))
