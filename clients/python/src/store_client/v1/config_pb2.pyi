@@ -200,6 +200,7 @@ class ConfigEntry(google.protobuf.message.Message):
     RESOLUTION_FIELD_NUMBER: builtins.int
     USES_GRAY_FIELD_NUMBER: builtins.int
     REVIEW_FIELD_NUMBER: builtins.int
+    PRINCIPAL_NAME_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
@@ -267,6 +268,8 @@ class ConfigEntry(google.protobuf.message.Message):
     @property
     def review(self) -> global___ConfigReview:
         """Set if the version was approved, or overrode an approval rule."""
+    principal_name: builtins.str
+    """The name that an identity provider gave the principal, such as a person's full name; otherwise empty. It is not unique."""
     def __init__(
         self,
         *,
@@ -299,9 +302,10 @@ class ConfigEntry(google.protobuf.message.Message):
         resolution: builtins.str = ...,
         uses_gray: builtins.bool = ...,
         review: global___ConfigReview | None = ...,
+        principal_name: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "key", b"key", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "principal", b"principal", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
 
 global___ConfigEntry = ConfigEntry
@@ -339,6 +343,7 @@ class ConfigCanaryStep(google.protobuf.message.Message):
     COMMENT_FIELD_NUMBER: builtins.int
     AT_MS_FIELD_NUMBER: builtins.int
     REVIEW_FIELD_NUMBER: builtins.int
+    PRINCIPAL_NAME_FIELD_NUMBER: builtins.int
     action: global___ConfigCanaryStep.Action.ValueType
     principal: builtins.str
     """The authenticated principal; empty means "anonymous"."""
@@ -350,6 +355,8 @@ class ConfigCanaryStep(google.protobuf.message.Message):
     @property
     def review(self) -> global___ConfigReview:
         """Set if the step was approved, or overrode an approval rule."""
+    principal_name: builtins.str
+    """As in ConfigEntry."""
     def __init__(
         self,
         *,
@@ -359,9 +366,10 @@ class ConfigCanaryStep(google.protobuf.message.Message):
         comment: builtins.str = ...,
         at_ms: builtins.int = ...,
         review: global___ConfigReview | None = ...,
+        principal_name: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "action", b"action", "at_ms", b"at_ms", "author", b"author", "comment", b"comment", "principal", b"principal", "review", b"review"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "action", b"action", "at_ms", b"at_ms", "author", b"author", "comment", b"comment", "principal", b"principal", "principal_name", b"principal_name", "review", b"review"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
 
 global___ConfigCanaryStep = ConfigCanaryStep
@@ -376,12 +384,17 @@ class ConfigReview(google.protobuf.message.Message):
     REQUESTER_FIELD_NUMBER: builtins.int
     APPROVER_FIELD_NUMBER: builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: builtins.int
+    REQUESTER_NAME_FIELD_NUMBER: builtins.int
+    APPROVER_NAME_FIELD_NUMBER: builtins.int
     request_id: builtins.int
     """The id of the change request, and the principals that submitted and approved it. Not set for an override."""
     requester: builtins.str
     approver: builtins.str
     override_reason: builtins.str
     """The reason that was given for an override."""
+    requester_name: builtins.str
+    """The names that an identity provider gave the requester and the approver; otherwise empty."""
+    approver_name: builtins.str
     def __init__(
         self,
         *,
@@ -389,8 +402,10 @@ class ConfigReview(google.protobuf.message.Message):
         requester: builtins.str = ...,
         approver: builtins.str = ...,
         override_reason: builtins.str = ...,
+        requester_name: builtins.str = ...,
+        approver_name: builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["approver", b"approver", "override_reason", b"override_reason", "request_id", b"request_id", "requester", b"requester"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["approver", b"approver", "approver_name", b"approver_name", "override_reason", b"override_reason", "request_id", b"request_id", "requester", b"requester", "requester_name", b"requester_name"]) -> None: ...
 
 global___ConfigReview = ConfigReview
 
@@ -429,6 +444,7 @@ class ConfigDraft(google.protobuf.message.Message):
     SECRET_FIELD_NUMBER: builtins.int
     GUESSED_TYPE_FIELD_NUMBER: builtins.int
     SECRET_TYPE_FIELD_NUMBER: builtins.int
+    PLAIN_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     type: global___ConfigType.ValueType
@@ -447,8 +463,8 @@ class ConfigDraft(google.protobuf.message.Message):
     keep_labels: builtins.bool
     keep_description: builtins.bool
     secret: builtins.bool
-    """Makes the entry secret, and deletes its versions that are not. All later versions are secret, whatever this field
-    says. Without the action REVEAL, a secret draft always counts as a change.
+    """Makes the entry secret, and deletes its versions that are not. Later versions are secret, whatever this field
+    says, until a draft is `plain`. Without the action REVEAL, a secret draft always counts as a change.
     """
     guessed_type: global___ConfigType.ValueType
     """INI or DOTENV if a file name suggests that format; `type` must then be TEXT. It implies keep_type. A new entry
@@ -457,6 +473,10 @@ class ConfigDraft(google.protobuf.message.Message):
     secret_type: global___ConfigType.ValueType
     """Only with `secret`: replaces `type`. A member below feature level 9 ignores `secret`, and stores plain text. To make it
     refuse the draft instead, give the type here and set `type` to -1.
+    """
+    plain: builtins.bool
+    """Makes a secret entry plain again, also a deleted one. Its earlier versions stay secret. This needs the actions MANAGE
+    and REVEAL, and is audited. Not with `secret`, and not in a canary release. A member below feature level 13 ignores it.
     """
     def __init__(
         self,
@@ -474,9 +494,10 @@ class ConfigDraft(google.protobuf.message.Message):
         secret: builtins.bool = ...,
         guessed_type: global___ConfigType.ValueType = ...,
         secret_type: global___ConfigType.ValueType | None = ...,
+        plain: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "expected_version", b"expected_version", "key", b"key", "secret_type", b"secret_type"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "plain", b"plain", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]) -> None: ...
     @typing.overload
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
     @typing.overload

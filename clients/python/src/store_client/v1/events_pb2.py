@@ -13,10 +13,12 @@ _sym_db = _symbol_database.Default()
 
 from store_client.v1 import access_pb2 as store_dot_v1_dot_access__pb2
 from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
+from store_client.v1 import config_pb2 as store_dot_v1_dot_config__pb2
 from store_client.v1 import discovery_pb2 as store_dot_v1_dot_discovery__pb2
+from store_client.v1 import review_pb2 as store_dot_v1_dot_review__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/events.proto\x12\x08store.v1\x1a\x15store/v1/access.proto\x1a\x15store/v1/common.proto\x1a\x18store/v1/discovery.proto\"\xd7\x07\n\x0b\x43hangeEvent\x12\x10\n\x08revision\x18\x01 \x01(\x03\x12\r\n\x05\x61t_ms\x18\x02 \x01(\x03\x12\x11\n\tnamespace\x18\x03 \x01(\t\x12!\n\x04kind\x18\x04 \x01(\x0e\x32\x13.store.v1.EventKind\x12%\n\x06\x61\x63tion\x18\x05 \x01(\x0e\x32\x15.store.v1.EventAction\x12\x0c\n\x04name\x18\x06 \x01(\t\x12\x11\n\tprincipal\x18\x07 \x01(\t\x12\x0c\n\x04part\x18\x08 \x01(\t\x12/\n\x03key\x18\t \x01(\x0b\x32 .store.v1.ChangeEvent.KeyDetailsH\x00\x12\x39\n\x08instance\x18\n \x01(\x0b\x32%.store.v1.ChangeEvent.InstanceDetailsH\x00\x12\x35\n\x06\x63onfig\x18\x0b \x01(\x0b\x32#.store.v1.ChangeEvent.ConfigDetailsH\x00\x12\x31\n\x04lock\x18\x0c \x01(\x0b\x32!.store.v1.ChangeEvent.LockDetailsH\x00\x12\x35\n\x06\x61\x63\x63\x65ss\x18\r \x01(\x0b\x32#.store.v1.ChangeEvent.AccessDetailsH\x00\x1aP\n\nKeyDetails\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\x0f\n\x07version\x18\x02 \x01(\x03\x12\x12\n\nsize_bytes\x18\x03 \x01(\x03\x12\x10\n\x08lease_id\x18\x04 \x01(\x03\x1a\xc5\x01\n\x0fInstanceDetails\x12\x0c\n\x04node\x18\x01 \x01(\t\x12\n\n\x02id\x18\x02 \x01(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\x12\x0e\n\x06weight\x18\x04 \x01(\x05\x12\x1c\n\x0fprevious_weight\x18\x05 \x01(\x05H\x00\x88\x01\x01\x12\r\n\x05\x63heck\x18\x06 \x01(\t\x12&\n\x06status\x18\x07 \x01(\x0e\x32\x16.store.v1.HealthStatus\x12\x0e\n\x06output\x18\x08 \x01(\tB\x12\n\x10_previous_weight\x1aW\n\rConfigDetails\x12\x0f\n\x07version\x18\x01 \x01(\x03\x12\x14\n\x0c\x66rom_version\x18\x02 \x01(\x03\x12\x0e\n\x06\x61uthor\x18\x03 \x01(\t\x12\x0f\n\x07\x63omment\x18\x04 \x01(\t\x1a>\n\x0bLockDetails\x12\r\n\x05owner\x18\x01 \x01(\t\x12\r\n\x05token\x18\x02 \x01(\x03\x12\x11\n\tremaining\x18\x03 \x01(\x05\x1aP\n\rAccessDetails\x12\r\n\x05roles\x18\x01 \x03(\t\x12\'\n\x04mode\x18\x02 \x01(\x0e\x32\x14.store.v1.AccessModeH\x00\x88\x01\x01\x42\x07\n\x05_modeB\t\n\x07\x64\x65tails\"`\n\x0b\x45ventFilter\x12\"\n\x05kinds\x18\x01 \x03(\x0e\x32\x13.store.v1.EventKind\x12\x15\n\rname_contains\x18\x02 \x01(\t\x12\x16\n\x0e\x61ll_namespaces\x18\x03 \x01(\x08\"u\n\x11ListEventsRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12%\n\x06\x66ilter\x18\x02 \x01(\x0b\x32\x15.store.v1.EventFilter\x12\r\n\x05limit\x18\x03 \x01(\x05\x12\x17\n\x0f\x62\x65\x66ore_revision\x18\x04 \x01(\x03\"\x96\x01\n\x12ListEventsResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12%\n\x06\x65vents\x18\x02 \x03(\x0b\x32\x15.store.v1.ChangeEvent\x12\x1c\n\x14next_before_revision\x18\x03 \x01(\x03\x12\x11\n\ttruncated\x18\x04 \x01(\x08\"f\n\x12WatchEventsRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12%\n\x06\x66ilter\x18\x02 \x01(\x0b\x32\x15.store.v1.EventFilter\x12\x16\n\x0estart_revision\x18\x03 \x01(\x03\"`\n\x13WatchEventsResponse\x12\x10\n\x08revision\x18\x01 \x01(\x03\x12%\n\x06\x65vents\x18\x02 \x03(\x0b\x32\x15.store.v1.ChangeEvent\x12\x10\n\x08\x66ragment\x18\x03 \x01(\x08*\xc5\x01\n\tEventKind\x12\x1a\n\x16\x45VENT_KIND_UNSPECIFIED\x10\x00\x12\x12\n\x0e\x45VENT_KIND_KEY\x10\x01\x12\x16\n\x12\x45VENT_KIND_SERVICE\x10\x02\x12\x15\n\x11\x45VENT_KIND_HEALTH\x10\x03\x12\x15\n\x11\x45VENT_KIND_CONFIG\x10\x04\x12\x16\n\x12\x45VENT_KIND_TRAFFIC\x10\x05\x12\x13\n\x0f\x45VENT_KIND_LOCK\x10\x06\x12\x15\n\x11\x45VENT_KIND_ACCESS\x10\x07*\x9e\x03\n\x0b\x45ventAction\x12\x1c\n\x18\x45VENT_ACTION_UNSPECIFIED\x10\x00\x12\x18\n\x14\x45VENT_ACTION_CREATED\x10\x01\x12\x18\n\x14\x45VENT_ACTION_UPDATED\x10\x02\x12\x18\n\x14\x45VENT_ACTION_DELETED\x10\x03\x12\x18\n\x14\x45VENT_ACTION_DRAINED\x10\x04\x12\x1a\n\x16\x45VENT_ACTION_UNDRAINED\x10\x05\x12\x1a\n\x16\x45VENT_ACTION_PUBLISHED\x10\x06\x12\x1c\n\x18\x45VENT_ACTION_ROLLED_BACK\x10\x07\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_STARTED\x10\x08\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_UPDATED\x10\t\x12 \n\x1c\x45VENT_ACTION_CANARY_PROMOTED\x10\n\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_ABORTED\x10\x0b\x12\x17\n\x13\x45VENT_ACTION_JOINED\x10\x0c\x12\x15\n\x11\x45VENT_ACTION_LEFT\x10\r2\x93\x01\n\x06\x45vents\x12\x41\n\x04List\x12\x1b.store.v1.ListEventsRequest\x1a\x1c.store.v1.ListEventsResponse\x12\x46\n\x05Watch\x12\x1c.store.v1.WatchEventsRequest\x1a\x1d.store.v1.WatchEventsResponse0\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/events.proto\x12\x08store.v1\x1a\x15store/v1/access.proto\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\x1a\x18store/v1/discovery.proto\x1a\x15store/v1/review.proto\"\xcb\x08\n\x0b\x43hangeEvent\x12\x10\n\x08revision\x18\x01 \x01(\x03\x12\r\n\x05\x61t_ms\x18\x02 \x01(\x03\x12\x11\n\tnamespace\x18\x03 \x01(\t\x12!\n\x04kind\x18\x04 \x01(\x0e\x32\x13.store.v1.EventKind\x12%\n\x06\x61\x63tion\x18\x05 \x01(\x0e\x32\x15.store.v1.EventAction\x12\x0c\n\x04name\x18\x06 \x01(\t\x12\x11\n\tprincipal\x18\x07 \x01(\t\x12\x0c\n\x04part\x18\x08 \x01(\t\x12/\n\x03key\x18\t \x01(\x0b\x32 .store.v1.ChangeEvent.KeyDetailsH\x00\x12\x39\n\x08instance\x18\n \x01(\x0b\x32%.store.v1.ChangeEvent.InstanceDetailsH\x00\x12\x35\n\x06\x63onfig\x18\x0b \x01(\x0b\x32#.store.v1.ChangeEvent.ConfigDetailsH\x00\x12\x31\n\x04lock\x18\x0c \x01(\x0b\x32!.store.v1.ChangeEvent.LockDetailsH\x00\x12\x35\n\x06\x61\x63\x63\x65ss\x18\r \x01(\x0b\x32#.store.v1.ChangeEvent.AccessDetailsH\x00\x1aP\n\nKeyDetails\x12\x0b\n\x03key\x18\x01 \x01(\x0c\x12\x0f\n\x07version\x18\x02 \x01(\x03\x12\x12\n\nsize_bytes\x18\x03 \x01(\x03\x12\x10\n\x08lease_id\x18\x04 \x01(\x03\x1a\xc5\x01\n\x0fInstanceDetails\x12\x0c\n\x04node\x18\x01 \x01(\t\x12\n\n\x02id\x18\x02 \x01(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\x12\x0e\n\x06weight\x18\x04 \x01(\x05\x12\x1c\n\x0fprevious_weight\x18\x05 \x01(\x05H\x00\x88\x01\x01\x12\r\n\x05\x63heck\x18\x06 \x01(\t\x12&\n\x06status\x18\x07 \x01(\x0e\x32\x16.store.v1.HealthStatus\x12\x0e\n\x06output\x18\x08 \x01(\tB\x12\n\x10_previous_weight\x1a\xca\x01\n\rConfigDetails\x12\x0f\n\x07version\x18\x01 \x01(\x03\x12\x14\n\x0c\x66rom_version\x18\x02 \x01(\x03\x12\x0e\n\x06\x61uthor\x18\x03 \x01(\t\x12\x0f\n\x07\x63omment\x18\x04 \x01(\t\x12+\n\x06review\x18\x05 \x01(\x0b\x32\x16.store.v1.ConfigReviewH\x00\x88\x01\x01\x12-\n\x07request\x18\x06 \x01(\x0b\x32\x17.store.v1.ChangeRequestH\x01\x88\x01\x01\x42\t\n\x07_reviewB\n\n\x08_request\x1a>\n\x0bLockDetails\x12\r\n\x05owner\x18\x01 \x01(\t\x12\r\n\x05token\x18\x02 \x01(\x03\x12\x11\n\tremaining\x18\x03 \x01(\x05\x1aP\n\rAccessDetails\x12\r\n\x05roles\x18\x01 \x03(\t\x12\'\n\x04mode\x18\x02 \x01(\x0e\x32\x14.store.v1.AccessModeH\x00\x88\x01\x01\x42\x07\n\x05_modeB\t\n\x07\x64\x65tails\"`\n\x0b\x45ventFilter\x12\"\n\x05kinds\x18\x01 \x03(\x0e\x32\x13.store.v1.EventKind\x12\x15\n\rname_contains\x18\x02 \x01(\t\x12\x16\n\x0e\x61ll_namespaces\x18\x03 \x01(\x08\"u\n\x11ListEventsRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12%\n\x06\x66ilter\x18\x02 \x01(\x0b\x32\x15.store.v1.EventFilter\x12\r\n\x05limit\x18\x03 \x01(\x05\x12\x17\n\x0f\x62\x65\x66ore_revision\x18\x04 \x01(\x03\"\x96\x01\n\x12ListEventsResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12%\n\x06\x65vents\x18\x02 \x03(\x0b\x32\x15.store.v1.ChangeEvent\x12\x1c\n\x14next_before_revision\x18\x03 \x01(\x03\x12\x11\n\ttruncated\x18\x04 \x01(\x08\"f\n\x12WatchEventsRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12%\n\x06\x66ilter\x18\x02 \x01(\x0b\x32\x15.store.v1.EventFilter\x12\x16\n\x0estart_revision\x18\x03 \x01(\x03\"`\n\x13WatchEventsResponse\x12\x10\n\x08revision\x18\x01 \x01(\x03\x12%\n\x06\x65vents\x18\x02 \x03(\x0b\x32\x15.store.v1.ChangeEvent\x12\x10\n\x08\x66ragment\x18\x03 \x01(\x08*\xc5\x01\n\tEventKind\x12\x1a\n\x16\x45VENT_KIND_UNSPECIFIED\x10\x00\x12\x12\n\x0e\x45VENT_KIND_KEY\x10\x01\x12\x16\n\x12\x45VENT_KIND_SERVICE\x10\x02\x12\x15\n\x11\x45VENT_KIND_HEALTH\x10\x03\x12\x15\n\x11\x45VENT_KIND_CONFIG\x10\x04\x12\x16\n\x12\x45VENT_KIND_TRAFFIC\x10\x05\x12\x13\n\x0f\x45VENT_KIND_LOCK\x10\x06\x12\x15\n\x11\x45VENT_KIND_ACCESS\x10\x07*\x8c\x04\n\x0b\x45ventAction\x12\x1c\n\x18\x45VENT_ACTION_UNSPECIFIED\x10\x00\x12\x18\n\x14\x45VENT_ACTION_CREATED\x10\x01\x12\x18\n\x14\x45VENT_ACTION_UPDATED\x10\x02\x12\x18\n\x14\x45VENT_ACTION_DELETED\x10\x03\x12\x18\n\x14\x45VENT_ACTION_DRAINED\x10\x04\x12\x1a\n\x16\x45VENT_ACTION_UNDRAINED\x10\x05\x12\x1a\n\x16\x45VENT_ACTION_PUBLISHED\x10\x06\x12\x1c\n\x18\x45VENT_ACTION_ROLLED_BACK\x10\x07\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_STARTED\x10\x08\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_UPDATED\x10\t\x12 \n\x1c\x45VENT_ACTION_CANARY_PROMOTED\x10\n\x12\x1f\n\x1b\x45VENT_ACTION_CANARY_ABORTED\x10\x0b\x12\x17\n\x13\x45VENT_ACTION_JOINED\x10\x0c\x12\x15\n\x11\x45VENT_ACTION_LEFT\x10\r\x12\x1a\n\x16\x45VENT_ACTION_SUBMITTED\x10\x0e\x12\x19\n\x15\x45VENT_ACTION_APPROVED\x10\x0f\x12\x19\n\x15\x45VENT_ACTION_REJECTED\x10\x10\x12\x1a\n\x16\x45VENT_ACTION_WITHDRAWN\x10\x11\x32\x93\x01\n\x06\x45vents\x12\x41\n\x04List\x12\x1b.store.v1.ListEventsRequest\x1a\x1c.store.v1.ListEventsResponse\x12\x46\n\x05Watch\x12\x1c.store.v1.WatchEventsRequest\x1a\x1d.store.v1.WatchEventsResponse0\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.events_pb2', globals())
@@ -24,32 +26,32 @@ if _descriptor._USE_C_DESCRIPTORS == False:
 
   DESCRIPTOR._options = None
   DESCRIPTOR._serialized_options = b'\n\020dev.store.api.v1P\001'
-  _EVENTKIND._serialized_start=1666
-  _EVENTKIND._serialized_end=1863
-  _EVENTACTION._serialized_start=1866
-  _EVENTACTION._serialized_end=2280
-  _CHANGEEVENT._serialized_start=108
-  _CHANGEEVENT._serialized_end=1091
-  _CHANGEEVENT_KEYDETAILS._serialized_start=565
-  _CHANGEEVENT_KEYDETAILS._serialized_end=645
-  _CHANGEEVENT_INSTANCEDETAILS._serialized_start=648
-  _CHANGEEVENT_INSTANCEDETAILS._serialized_end=845
-  _CHANGEEVENT_CONFIGDETAILS._serialized_start=847
-  _CHANGEEVENT_CONFIGDETAILS._serialized_end=934
-  _CHANGEEVENT_LOCKDETAILS._serialized_start=936
-  _CHANGEEVENT_LOCKDETAILS._serialized_end=998
-  _CHANGEEVENT_ACCESSDETAILS._serialized_start=1000
-  _CHANGEEVENT_ACCESSDETAILS._serialized_end=1080
-  _EVENTFILTER._serialized_start=1093
-  _EVENTFILTER._serialized_end=1189
-  _LISTEVENTSREQUEST._serialized_start=1191
-  _LISTEVENTSREQUEST._serialized_end=1308
-  _LISTEVENTSRESPONSE._serialized_start=1311
-  _LISTEVENTSRESPONSE._serialized_end=1461
-  _WATCHEVENTSREQUEST._serialized_start=1463
-  _WATCHEVENTSREQUEST._serialized_end=1565
-  _WATCHEVENTSRESPONSE._serialized_start=1567
-  _WATCHEVENTSRESPONSE._serialized_end=1663
-  _EVENTS._serialized_start=2283
-  _EVENTS._serialized_end=2430
+  _EVENTKIND._serialized_start=1828
+  _EVENTKIND._serialized_end=2025
+  _EVENTACTION._serialized_start=2028
+  _EVENTACTION._serialized_end=2552
+  _CHANGEEVENT._serialized_start=154
+  _CHANGEEVENT._serialized_end=1253
+  _CHANGEEVENT_KEYDETAILS._serialized_start=611
+  _CHANGEEVENT_KEYDETAILS._serialized_end=691
+  _CHANGEEVENT_INSTANCEDETAILS._serialized_start=694
+  _CHANGEEVENT_INSTANCEDETAILS._serialized_end=891
+  _CHANGEEVENT_CONFIGDETAILS._serialized_start=894
+  _CHANGEEVENT_CONFIGDETAILS._serialized_end=1096
+  _CHANGEEVENT_LOCKDETAILS._serialized_start=1098
+  _CHANGEEVENT_LOCKDETAILS._serialized_end=1160
+  _CHANGEEVENT_ACCESSDETAILS._serialized_start=1162
+  _CHANGEEVENT_ACCESSDETAILS._serialized_end=1242
+  _EVENTFILTER._serialized_start=1255
+  _EVENTFILTER._serialized_end=1351
+  _LISTEVENTSREQUEST._serialized_start=1353
+  _LISTEVENTSREQUEST._serialized_end=1470
+  _LISTEVENTSRESPONSE._serialized_start=1473
+  _LISTEVENTSRESPONSE._serialized_end=1623
+  _WATCHEVENTSREQUEST._serialized_start=1625
+  _WATCHEVENTSREQUEST._serialized_end=1727
+  _WATCHEVENTSRESPONSE._serialized_start=1729
+  _WATCHEVENTSRESPONSE._serialized_end=1825
+  _EVENTS._serialized_start=2555
+  _EVENTS._serialized_end=2702
 # @@protoc_insertion_point(module_scope)

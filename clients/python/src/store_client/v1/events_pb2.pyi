@@ -16,7 +16,9 @@ import google.protobuf.internal.enum_type_wrapper
 import google.protobuf.message
 import store_client.v1.access_pb2
 import store_client.v1.common_pb2
+import store_client.v1.config_pb2
 import store_client.v1.discovery_pb2
+import store_client.v1.review_pb2
 import sys
 import typing
 
@@ -41,7 +43,7 @@ class _EventKindEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._Enum
     EVENT_KIND_HEALTH: _EventKind.ValueType  # 3
     """The status of a health check or of the heartbeat of an instance."""
     EVENT_KIND_CONFIG: _EventKind.ValueType  # 4
-    """A configuration entry, a schema or a retention policy."""
+    """A configuration entry, a schema, a retention policy or a change request."""
     EVENT_KIND_TRAFFIC: _EventKind.ValueType  # 5
     """A traffic policy."""
     EVENT_KIND_LOCK: _EventKind.ValueType  # 6
@@ -60,7 +62,7 @@ EVENT_KIND_SERVICE: EventKind.ValueType  # 2
 EVENT_KIND_HEALTH: EventKind.ValueType  # 3
 """The status of a health check or of the heartbeat of an instance."""
 EVENT_KIND_CONFIG: EventKind.ValueType  # 4
-"""A configuration entry, a schema or a retention policy."""
+"""A configuration entry, a schema, a retention policy or a change request."""
 EVENT_KIND_TRAFFIC: EventKind.ValueType  # 5
 """A traffic policy."""
 EVENT_KIND_LOCK: EventKind.ValueType  # 6
@@ -95,6 +97,11 @@ class _EventActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._En
     """An owner joined the queue of a lock or entered a barrier. It holds a lock as soon as no earlier owner is in its way."""
     EVENT_ACTION_LEFT: _EventAction.ValueType  # 13
     """An owner released a lock, stopped waiting, lost its lease or left a barrier."""
+    EVENT_ACTION_SUBMITTED: _EventAction.ValueType  # 14
+    """The steps of a change request."""
+    EVENT_ACTION_APPROVED: _EventAction.ValueType  # 15
+    EVENT_ACTION_REJECTED: _EventAction.ValueType  # 16
+    EVENT_ACTION_WITHDRAWN: _EventAction.ValueType  # 17
 
 class EventAction(_EventAction, metaclass=_EventActionEnumTypeWrapper):
     """What happened."""
@@ -119,6 +126,11 @@ EVENT_ACTION_JOINED: EventAction.ValueType  # 12
 """An owner joined the queue of a lock or entered a barrier. It holds a lock as soon as no earlier owner is in its way."""
 EVENT_ACTION_LEFT: EventAction.ValueType  # 13
 """An owner released a lock, stopped waiting, lost its lease or left a barrier."""
+EVENT_ACTION_SUBMITTED: EventAction.ValueType  # 14
+"""The steps of a change request."""
+EVENT_ACTION_APPROVED: EventAction.ValueType  # 15
+EVENT_ACTION_REJECTED: EventAction.ValueType  # 16
+EVENT_ACTION_WITHDRAWN: EventAction.ValueType  # 17
 global___EventAction = EventAction
 
 @typing_extensions.final
@@ -200,6 +212,8 @@ class ChangeEvent(google.protobuf.message.Message):
         FROM_VERSION_FIELD_NUMBER: builtins.int
         AUTHOR_FIELD_NUMBER: builtins.int
         COMMENT_FIELD_NUMBER: builtins.int
+        REVIEW_FIELD_NUMBER: builtins.int
+        REQUEST_FIELD_NUMBER: builtins.int
         version: builtins.int
         """The version of the entry; 0 for a schema or a retention policy."""
         from_version: builtins.int
@@ -207,6 +221,12 @@ class ChangeEvent(google.protobuf.message.Message):
         author: builtins.str
         """The author and the reason that the publisher gave."""
         comment: builtins.str
+        @property
+        def review(self) -> store_client.v1.config_pb2.ConfigReview:
+            """For a write that was approved or that overrode a rule: the request with its approver, or the reason."""
+        @property
+        def request(self) -> store_client.v1.review_pb2.ChangeRequest:
+            """For the part "request", without its times. The caller may read all its targets."""
         def __init__(
             self,
             *,
@@ -214,8 +234,15 @@ class ChangeEvent(google.protobuf.message.Message):
             from_version: builtins.int = ...,
             author: builtins.str = ...,
             comment: builtins.str = ...,
+            review: store_client.v1.config_pb2.ConfigReview | None = ...,
+            request: store_client.v1.review_pb2.ChangeRequest | None = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "comment", b"comment", "from_version", b"from_version", "version", b"version"]) -> None: ...
+        def HasField(self, field_name: typing_extensions.Literal["_request", b"_request", "_review", b"_review", "request", b"request", "review", b"review"]) -> builtins.bool: ...
+        def ClearField(self, field_name: typing_extensions.Literal["_request", b"_request", "_review", b"_review", "author", b"author", "comment", b"comment", "from_version", b"from_version", "request", b"request", "review", b"review", "version", b"version"]) -> None: ...
+        @typing.overload
+        def WhichOneof(self, oneof_group: typing_extensions.Literal["_request", b"_request"]) -> typing_extensions.Literal["request"] | None: ...
+        @typing.overload
+        def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
 
     @typing_extensions.final
     class LockDetails(google.protobuf.message.Message):
@@ -283,11 +310,13 @@ class ChangeEvent(google.protobuf.message.Message):
     a traffic policy, the lock, the user, the role, the token, or the namespace of a quota.
     """
     principal: builtins.str
-    """The principal that made the change, or a job such as `system:lease`; empty means "anonymous"."""
+    """The principal that made the change, or a job such as `system:lease`; empty means "anonymous". For a write that a
+    change request has released, it is the requester.
+    """
     part: builtins.str
     """Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema"
     or "retention", where the name GROUP/ means the whole group. LOCK: "barrier" or "latch". ACCESS: "user", "role",
-    "token", "quota" or "mode".
+    "token", "quota" or "mode". A change request is CONFIG with the part "request", and has the name of its first target.
     """
     @property
     def key(self) -> global___ChangeEvent.KeyDetails:

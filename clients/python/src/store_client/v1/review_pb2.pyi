@@ -252,6 +252,8 @@ class ChangeRequest(google.protobuf.message.Message):
     CLOSED_BY_FIELD_NUMBER: builtins.int
     CLOSING_COMMENT_FIELD_NUMBER: builtins.int
     CLOSED_AT_MS_FIELD_NUMBER: builtins.int
+    REQUESTER_NAME_FIELD_NUMBER: builtins.int
+    CLOSED_BY_NAME_FIELD_NUMBER: builtins.int
     id: builtins.int
     """The requests of a namespace are numbered from 1."""
     state: global___ChangeRequest.State.ValueType
@@ -270,6 +272,9 @@ class ChangeRequest(google.protobuf.message.Message):
     """The principal that closed the request, with its comment and the time."""
     closing_comment: builtins.str
     closed_at_ms: builtins.int
+    requester_name: builtins.str
+    """The names that an identity provider gave `requester` and `closed_by`; otherwise empty. They are not unique."""
+    closed_by_name: builtins.str
     def __init__(
         self,
         *,
@@ -284,8 +289,10 @@ class ChangeRequest(google.protobuf.message.Message):
         closed_by: builtins.str = ...,
         closing_comment: builtins.str = ...,
         closed_at_ms: builtins.int = ...,
+        requester_name: builtins.str = ...,
+        closed_by_name: builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "closed_at_ms", b"closed_at_ms", "closed_by", b"closed_by", "closing_comment", b"closing_comment", "comment", b"comment", "id", b"id", "kind", b"kind", "requester", b"requester", "state", b"state", "submitted_at_ms", b"submitted_at_ms", "targets", b"targets"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "closed_at_ms", b"closed_at_ms", "closed_by", b"closed_by", "closed_by_name", b"closed_by_name", "closing_comment", b"closing_comment", "comment", b"comment", "id", b"id", "kind", b"kind", "requester", b"requester", "requester_name", b"requester_name", "state", b"state", "submitted_at_ms", b"submitted_at_ms", "targets", b"targets"]) -> None: ...
 
 global___ChangeRequest = ChangeRequest
 

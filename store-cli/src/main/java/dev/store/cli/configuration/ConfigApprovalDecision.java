@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 /** Base class of the commands that approve or reject a change request. */
 @Command
 abstract class ConfigApprovalDecision extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The number of the request, or its last digits, as in ..100.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            description = "The number of the request, or its last digits, as in ..100.")
     String id = "";
 
     @Option(

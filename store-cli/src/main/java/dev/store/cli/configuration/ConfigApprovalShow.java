@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code store config approval show} command: show a change request with its diff. */
 @Command(name = "show", header = "Show a change request with its diff.")
 final class ConfigApprovalShow extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The number of the request, or its last digits, as in ..100.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            description = "The number of the request, or its last digits, as in ..100.")
     String id = "";
 
     @Option(
@@ -57,12 +60,17 @@ final class ConfigApprovalShow extends CallCommand {
 
     private void print(ReviewGetResponse response) throws IOException {
         ChangeRequest request = response.getRequest();
-        line("request " + request.getId() + ", " + RequestText.state(request) + ": " + RequestText.change(request, namespace()));
-        line(event("submitted", RequestText.person(request.getRequester(), request.getRequesterName()), request.getSubmittedAtMs(), request.getComment()));
+        line("request " + request.getId() + ", " + RequestText.state(request) + ": "
+                + RequestText.change(request, namespace()));
+        line(event(
+                "submitted",
+                RequestText.person(request.getRequester(), request.getRequesterName()),
+                request.getSubmittedAtMs(),
+                request.getComment()));
         if (!request.getClosedBy().isEmpty()) {
             line(event(
                     RequestText.state(request),
-RequestText.person(request.getClosedBy(), request.getClosedByName()),
+                    RequestText.person(request.getClosedBy(), request.getClosedByName()),
                     request.getClosedAtMs(),
                     request.getClosingComment()));
         }

@@ -32,7 +32,11 @@ final class ConfigGet extends CallCommand {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Option(names = "--version", paramLabel = "N", order = 1, description = "Version to print, or its last digits, as in ..100. Default: the newest.")
+    @Option(
+            names = "--version",
+            paramLabel = "N",
+            order = 1,
+            description = "Version to print, or its last digits, as in ..100. Default: the newest.")
     String version = "0";
 
     @Option(names = "--resolve", order = 2, description = "Resolve placeholders such as $${group/name:key}.")

@@ -91,9 +91,7 @@ public final class ConfigHistory extends CallCommand {
             text.append(text.isEmpty() ? "" : "; ")
                     .append(action(step).replace('_', ' '))
                     .append(" by ")
-                    .append(
-                            step.getAuthor().isEmpty()
-? who : step.getAuthor() + " (" + who + ")")
+                    .append(step.getAuthor().isEmpty() ? who : step.getAuthor() + " (" + who + ")")
                     .append(step.getComment().isEmpty() ? "" : ": " + step.getComment())
                     .append(step.hasReview() ? " (" + RequestText.review(step.getReview()) + ")" : "");
         }

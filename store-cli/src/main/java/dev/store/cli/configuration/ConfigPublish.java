@@ -1,8 +1,5 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.error.StoreException;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
@@ -84,7 +81,8 @@ final class ConfigPublish extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
-                .addDrafts(options.draft(context, target.entry, target.content).toBuilder().setPlain(plain))
+                .addDrafts(options.draft(context, target.entry, target.content).toBuilder()
+                        .setPlain(plain))
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .setForce(force)

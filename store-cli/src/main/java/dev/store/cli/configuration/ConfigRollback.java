@@ -28,7 +28,10 @@ final class ConfigRollback extends CallCommand {
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "The version to restore, or its last digits, as in ..100.")
+    @Parameters(
+            index = "1",
+            paramLabel = "VERSION",
+            description = "The version to restore, or its last digits, as in ..100.")
     String version = "";
 
     @Option(

@@ -21,7 +21,8 @@ public final class ProtectionPrompt {
     @Option(
             names = {"-y", "--yes"},
             order = 30,
-            description = "Do not ask before removing tls, authorization or jwt, or making an entry secret. Only a user at a terminal is asked.")
+            description =
+                    "Do not ask before removing tls, authorization or jwt, or making an entry secret. Only a user at a terminal is asked.")
     boolean yes;
 
     /**

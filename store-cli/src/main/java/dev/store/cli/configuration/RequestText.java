@@ -58,15 +58,15 @@ final class RequestText {
                 .field("closed_by", request.getClosedBy())
                 .field("closing_comment", request.getClosingComment())
                 .field("closed_at_ms", request.getClosedAtMs())
-.field("requester_name", request.getRequesterName())
-.field("closed_by_name", request.getClosedByName());
+                .field("requester_name", request.getRequesterName())
+                .field("closed_by_name", request.getClosedByName());
     }
 
     static String review(ConfigReview review) {
         return review.getRequestId() == 0
                 ? "approval overridden: " + review.getOverrideReason()
-                : "request " + review.getRequestId() + " of " + person(review.getRequester(), review.getRequesterName()) + ", approved by "
-                        + person(review.getApprover(), review.getApproverName());
+                : "request " + review.getRequestId() + " of " + person(review.getRequester(), review.getRequesterName())
+                        + ", approved by " + person(review.getApprover(), review.getApproverName());
     }
 
     /** Writes the field {@code review} into the current JSON object, unless the review is empty. */

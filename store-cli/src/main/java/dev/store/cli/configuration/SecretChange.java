@@ -1,19 +1,19 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.error.ExitCode;
-import dev.store.cli.error.LocalFailure;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.BlockingClient;
-import dev.store.cli.command.Context;
-import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigGetRequest;
-import java.util.List;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.command.Context;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
+import java.util.List;
 
 /** The steps that {@code store config publish} adds when an entry becomes secret, or plain again. */
 final class SecretChange {
@@ -43,7 +43,8 @@ final class SecretChange {
                 throw e;
             }
             // Unlike a publication, a dry run needs the action read.
-            return List.of("if the entry is not secret yet, it loses its history, and its readers without the action reveal");
+            return List.of(
+                    "if the entry is not secret yet, it loses its history, and its readers without the action reveal");
         }
     }
 

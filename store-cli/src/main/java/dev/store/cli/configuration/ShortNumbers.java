@@ -1,15 +1,15 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.call.ReviewMethods;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.BlockingClient;
 import dev.store.api.v1.ChangeRequest;
-import dev.store.api.v1.ReviewListRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigHistoryRequest;
-import java.util.function.LongFunction;
-import java.util.List;
+import dev.store.api.v1.ReviewListRequest;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.ConfigMethods;
+import dev.store.cli.call.ReviewMethods;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * Expands abbreviated numbers of versions and change requests, which are long after a restore: {@code ..100} is the one number that

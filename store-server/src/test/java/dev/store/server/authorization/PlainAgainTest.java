@@ -1,39 +1,40 @@
 package dev.store.server.authorization;
 
-import dev.store.api.v1.ConfigType;
-import dev.store.api.v1.ReviewDecisionRequest;
-import dev.store.api.v1.ConfigStartGrayRequest;
-import dev.store.api.v1.ReviewRuleRequest;
-import dev.store.api.v1.ConfigDeletion;
-import dev.store.api.v1.ConfigDeleteRequest;
-import dev.store.api.v1.ConfigKnown;
-import dev.store.api.v1.ConfigSubscription;
-import dev.store.api.v1.ConfigSubscribeRequest;
-import dev.store.api.v1.ConfigRollbackRequest;
-import dev.store.api.v1.ReviewGetRequest;
-import dev.store.api.v1.ConfigGetRequest;
-import dev.store.api.v1.ReviewChange;
-import dev.store.api.v1.ReviewSubmitRequest;
-import dev.store.api.v1.ReviewSubmitResponse;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.ReviewGrpc;
-import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.Grant;
-import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.AccessAction;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.IOException;
-import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGetRequest;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigKnown;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigRollbackRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.ConfigSubscription;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Grant;
+import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewDecisionRequest;
+import dev.store.api.v1.ReviewGetRequest;
+import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ReviewRuleRequest;
+import dev.store.api.v1.ReviewSubmitRequest;
+import dev.store.api.v1.ReviewSubmitResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests who is told about an entry that becomes secret, and the way back to a plain entry. */
 class PlainAgainTest {
@@ -102,7 +103,10 @@ class PlainAgainTest {
 
     private static String read(String group, long version) {
         return config("app")
-                .get(ConfigGetRequest.newBuilder().setKey(key(group)).setVersion(version).build())
+                .get(ConfigGetRequest.newBuilder()
+                        .setKey(key(group))
+                        .setVersion(version)
+                        .build())
                 .getEntry()
                 .getContent()
                 .toStringUtf8();
@@ -121,7 +125,9 @@ class PlainAgainTest {
         ConfigDraft.Builder secret = draft("lost", "2").setSecret(true);
 
         List<List<String>> warnings = List.of(
-                config("writer").publish(release(secret).toBuilder().setDryRun(true).build()).getWarningsList(),
+                config("writer")
+                        .publish(release(secret).toBuilder().setDryRun(true).build())
+                        .getWarningsList(),
                 submit("writer", secret).getWarningsList(),
                 publish("writer", secret),
                 publish("writer", draft("spring", "new").setSecret(true)));
@@ -137,7 +143,9 @@ class PlainAgainTest {
     void theWayBackNeedsManageAndRevealIsAuditedAndKeepsOldVersionsSecret() throws Exception {
         publish("writer", draft("back", "1"));
         publish("writer", draft("back", MARKER).setSecret(true));
-        long stale = submit("writer", draft("back", MARKER + "-requested")).getRequest().getId();
+        long stale = submit("writer", draft("back", MARKER + "-requested"))
+                .getRequest()
+                .getId();
         ConfigDraft.Builder plain = draft("back", "3").setPlain(true);
         for (String token : List.of("writer", "manager", "revealer")) {
             assertThatThrownBy(() -> publish(token, plain)).hasMessageContaining("PERMISSION_DENIED");
@@ -149,10 +157,15 @@ class PlainAgainTest {
         assertThat(adminActions()).singleElement().asString().contains("token:both", "back", "\"plain\":true");
         assertThat(read("back", 0)).isEqualTo("3");
         assertThatThrownBy(() -> read("back", 2)).hasMessageContaining("PERMISSION_DENIED");
-        assertThat(review("app").get(ReviewGetRequest.newBuilder().setId(stale).build()).toString())
+        assertThat(review("app")
+                        .get(ReviewGetRequest.newBuilder().setId(stale).build())
+                        .toString())
                 .doesNotContain(MARKER);
         assertThatThrownBy(() -> config("writer")
-                        .rollback(ConfigRollbackRequest.newBuilder().setKey(key("back")).setToVersion(2).build()))
+                        .rollback(ConfigRollbackRequest.newBuilder()
+                                .setKey(key("back"))
+                                .setToVersion(2)
+                                .build()))
                 .hasMessageContaining("no longer secret");
 
         // The application that was locked out resumes from its last plain version.
@@ -181,23 +194,34 @@ class PlainAgainTest {
                         .addDeletions(ConfigDeletion.newBuilder().setKey(key("gone")))
                         .build());
         review("root").setRule(ReviewRuleRequest.newBuilder().setGroup("gone").build());
-        ConfigDraft.Builder plain = draft("gone", "004217").setType(ConfigType.CONFIG_TYPE_YAML).setPlain(true);
+        ConfigDraft.Builder plain =
+                draft("gone", "004217").setType(ConfigType.CONFIG_TYPE_YAML).setPlain(true);
 
-        assertThat(submit("writer", draft("gone", "2")).getWarningsList()).anyMatch(text -> text.contains("secret again"));
+        assertThat(submit("writer", draft("gone", "2")).getWarningsList())
+                .anyMatch(text -> text.contains("secret again"));
         assertThatThrownBy(() -> publish("both", plain)).hasMessageContaining("needs approval");
         assertThatThrownBy(() -> submit("writer", plain)).hasMessageContaining("PERMISSION_DENIED");
         assertThatThrownBy(() -> config("both")
-                        .startGray(ConfigStartGrayRequest.newBuilder().setDraft(plain).build()))
+                        .startGray(ConfigStartGrayRequest.newBuilder()
+                                .setDraft(plain)
+                                .build()))
                 .hasMessageContaining("false in a canary release");
         node.newLines();
         ReviewSubmitResponse submitted = submit("both", plain);
         assertThat(submitted.getWarningsList()).anyMatch(text -> text.contains("will not arrive as written"));
-        assertThat(review("app").get(ReviewGetRequest.newBuilder().setId(submitted.getRequest().getId()).build()).toString())
+        assertThat(review("app")
+                        .get(ReviewGetRequest.newBuilder()
+                                .setId(submitted.getRequest().getId())
+                                .build())
+                        .toString())
                 .contains("becomes plain")
                 .doesNotContain("004217");
         assertThat(adminActions()).isEmpty();
 
-        review("root").approve(ReviewDecisionRequest.newBuilder().setId(submitted.getRequest().getId()).build());
+        review("root")
+                .approve(ReviewDecisionRequest.newBuilder()
+                        .setId(submitted.getRequest().getId())
+                        .build());
 
         assertThat(adminActions()).anyMatch(line -> line.contains("\"plain\":true"));
         assertThat(read("gone", 0)).isEqualTo("004217");

@@ -170,7 +170,8 @@ final class OidcEndpoints {
             case "invalid_grant" -> refused("reports that the login has expired or was revoked: " + said);
             // Keycloak's response to a user without the role offline_access.
             case "not_allowed" ->
-                refused("refused the login: " + said + "; an operator must give you the role offline_access there, or set"
+                refused("refused the login: " + said
+                        + "; an operator must give you the role offline_access there, or set"
                         + " scopes: [profile, email] for this provider in access.providers");
             case "invalid_scope" -> refused("refused the scopes: " + said + "; an operator must check scopes");
             default -> refused("refused the login: " + said);

@@ -1,6 +1,5 @@
 package dev.store.server.service.access;
 
-import java.util.stream.Stream;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Turns the verified claims of a provider's caller into a principal and roles. The principal is {@code idp:PROVIDER:SUBJECT}. A

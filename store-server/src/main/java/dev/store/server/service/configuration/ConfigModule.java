@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.service.configuration.review.OpenRequests;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
@@ -30,6 +29,7 @@ import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.retention.RetentionJob;
+import dev.store.server.service.configuration.review.OpenRequests;
 import dev.store.server.service.configuration.review.ReviewService;
 import dev.store.server.service.configuration.secret.KeyManager;
 import dev.store.server.service.configuration.secret.KeyringView;
@@ -97,7 +97,10 @@ public final class ConfigModule implements ServerModule {
         keys = manager;
         manager.start();
         ports.grpc().addInternal(manager);
-        Secrets secrets = new Secrets(manager, serverContext.authorizer(), new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS));
+        Secrets secrets = new Secrets(
+                manager,
+                serverContext.authorizer(),
+                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS));
         References references = new References(view.references(), records, secrets, serverContext.authorizer());
         ConfigContext context = new ConfigContext(
                 view,

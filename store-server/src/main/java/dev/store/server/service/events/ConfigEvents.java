@@ -1,16 +1,16 @@
 package dev.store.server.service.events;
 
-import dev.store.raft.v1.ChangeRequestRecord;
-import dev.store.api.v1.ReviewTarget;
-import dev.store.api.v1.ConfigReview;
-import dev.store.api.v1.ChangeRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ChangeEvent;
+import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
+import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.v1.ChangeRequestRecord;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;

@@ -1,15 +1,15 @@
 package dev.store.server.service.events;
 
-import java.util.HashMap;
-import java.util.Map;
-import dev.store.api.v1.ConfigReview;
-import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ChangeEvent;
+import dev.store.api.v1.ChangeRequest;
+import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**

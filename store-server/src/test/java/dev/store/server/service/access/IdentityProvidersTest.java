@@ -1,29 +1,29 @@
 package dev.store.server.service.access;
 
-import dev.store.api.v1.ConfigHistoryRequest;
-import dev.store.api.v1.ReviewDecisionRequest;
-import dev.store.api.v1.ReviewChange;
-import dev.store.api.v1.ReviewSubmitRequest;
-import dev.store.api.v1.ReviewGrpc;
-import dev.store.api.v1.ChangeRequest;
-import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.Grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ChangeUserRequest;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigHistoryRequest;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.Grant;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
+import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewDecisionRequest;
+import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
@@ -183,7 +183,8 @@ class IdentityProvidersTest {
     void requestsAndTheHistoryKeepTheNamesOfPeople() throws Exception {
         String alice = providers.keycloak(
                 providers.keycloakKey, "1f0c", DEVELOPER + ", \"groups\": [\"/shop\"], \"name\": \"Alice Ng\"");
-        administrator.changeRole(OneSecuredNode.role("team-shop").toBuilder().setCreate(false)
+        administrator.changeRole(OneSecuredNode.role("team-shop").toBuilder()
+                .setCreate(false)
                 .addAddGrants(Grant.newBuilder()
                         .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
                         .addActions(AccessAction.ACCESS_ACTION_WRITE))
@@ -202,7 +203,9 @@ class IdentityProvidersTest {
                         .build())
                 .getRequest();
         OneSecuredNode.as(admin, ReviewGrpc.newBlockingStub(plain()))
-                .approve(ReviewDecisionRequest.newBuilder().setId(request.getId()).build());
+                .approve(ReviewDecisionRequest.newBuilder()
+                        .setId(request.getId())
+                        .build());
 
         assertThat(request.getRequesterName()).isEqualTo("Alice Ng");
         assertThat(OneSecuredNode.as(admin, ConfigGrpc.newBlockingStub(plain()))

@@ -45,7 +45,8 @@ class RoleMappingTest {
             assertThat(RoleMapping.displayName(new Claims(Map.of("name", unusable, "preferred_username", "al")), "1f"))
                     .isEqualTo("al");
         }
-        assertThat(RoleMapping.displayName(new Claims(Map.of("email", "a@b.org")), "a@b.org")).isEmpty();
+        assertThat(RoleMapping.displayName(new Claims(Map.of("email", "a@b.org")), "a@b.org"))
+                .isEmpty();
     }
 
     private static String text(Random random, String letters) {

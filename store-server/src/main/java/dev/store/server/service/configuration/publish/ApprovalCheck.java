@@ -157,7 +157,7 @@ final class ApprovalCheck {
         if (publisher != null) {
             stamped.setPrincipal(RecordCreator.stored(publisher.principal()))
                     .setPrincipalName(stamp.review().getRequesterName())
-.setFromAddress(publisher.address())
+                    .setFromAddress(publisher.address())
                     .setFromInterface(publisher.via());
         }
         return stamped.setReview(stamp.review()).build();

@@ -80,7 +80,7 @@ public final class CanaryChanges {
                             version,
                             ConfigCanaryStep.newBuilder()
                                     .setAction(action)
-.setPrincipalName(caller.claims().displayName())
+                                    .setPrincipalName(caller.claims().displayName())
                                     .setAuthor(author)
                                     .setComment(comment)
                                     .build()));

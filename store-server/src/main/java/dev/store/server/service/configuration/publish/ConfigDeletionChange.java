@@ -75,7 +75,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                     EntryVersion.record(attribution.toBuilder()
                             .setCause(ConfigCause.CONFIG_CAUSE_DELETE)
                             .setPrincipalName(caller.claims().displayName())
-.setFromAddress(caller.address())
+                            .setFromAddress(caller.address())
                             .setFromInterface(caller.recordedVia())
                             .build()));
             PublishValidator.deleteOldVersions(command, item.name, state, firstKept);

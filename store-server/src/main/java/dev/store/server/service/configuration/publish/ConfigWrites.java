@@ -108,7 +108,8 @@ public final class ConfigWrites {
                 caller.namespace(), request.hasDraft() ? request.getDraft().getKey() : request.getKey());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         if (request.getDraft().getPlain()) {
-            throw ConfigRequests.invalid("plain", "true", "false in a canary release; publish the entry as plain first");
+            throw ConfigRequests.invalid(
+                    "plain", "true", "false in a canary release; publish the entry as plain first");
         } else if (request.hasDraft()) {
             ConfigRequests.draft(request.getDraft());
         } else if (!request.hasRule()) {

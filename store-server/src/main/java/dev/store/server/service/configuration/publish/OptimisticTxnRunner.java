@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.publish;
 
-import java.util.Set;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
@@ -17,6 +16,7 @@ import dev.store.server.service.configuration.reference.References;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;

@@ -233,7 +233,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 .setAuthor(from.author)
                 .setComment(from.comment)
                 .setPrincipalName(from.by.claims().displayName())
-.setFromAddress(from.by.address())
+                .setFromAddress(from.by.address())
                 .setFromInterface(from.by.recordedVia());
         ConfigEntry kept = kept(state);
         boolean restores = from.cause == ConfigCause.CONFIG_CAUSE_ROLLBACK;

@@ -1,20 +1,20 @@
 package dev.store.server.service.configuration.publish;
 
-import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
-import dev.store.server.service.configuration.secret.LostReaders;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.ConfigDraft;
-import dev.store.api.internal.SecretEncoding;
 import com.google.protobuf.ByteString;
+import dev.store.api.internal.SecretEncoding;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.secret.LostReaders;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
@@ -48,7 +48,8 @@ final class SecretDrafts {
 
     /** Whether a draft results in a secret version. */
     static boolean isSecret(Publication.Item item, @Nullable EntryState state) {
-        return item.draft().getSecret() || (EntryState.isSecret(state) && !item.draft().getPlain());
+        return item.draft().getSecret()
+                || (EntryState.isSecret(state) && !item.draft().getPlain());
     }
 
     /** Completes when the drafts can be encrypted and {@linkplain #hasSameContent compared}, or made plain. */
@@ -150,8 +151,9 @@ final class SecretDrafts {
     private List<String> conversionWarnings(EntryName name, boolean existed) {
         List<String> warnings = new ArrayList<>();
         if (existed) {
-            warnings.add(name + SecretEncoding.BECOMES_SECRET + ": its earlier versions are deleted, but the log and the"
-                    + " backups still hold them unencrypted; change the passwords that they contained");
+            warnings.add(
+                    name + SecretEncoding.BECOMES_SECRET + ": its earlier versions are deleted, but the log and the"
+                            + " backups still hold them unencrypted; change the passwords that they contained");
         }
         if (context.authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
             warnings.add("access control is not enforced, so every client can read secret entries");

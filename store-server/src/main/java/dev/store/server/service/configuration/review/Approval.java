@@ -74,8 +74,8 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
                         .setRequestId(request.id())
                         .setRequester(request.requester())
                         .setRequesterName(request.record().getRequest().getRequesterName())
-.setApprover(caller.principal())
-.setApproverName(caller.claims().displayName())
+                        .setApprover(caller.principal())
+                        .setApproverName(caller.claims().displayName())
                         .build(),
                 new RecordCreator(
                         request.requester(),

@@ -1,20 +1,20 @@
 package dev.store.server.service.configuration.review;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import dev.store.raft.v1.ChangeRequestRecord;
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.ChangeRequest;
-import dev.store.server.core.metrics.MetricsCollector;
-import dev.store.server.core.records.RecordChange;
 import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.core.records.ViewMemory;
+import dev.store.raft.v1.ChangeRequestRecord;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
-import com.google.protobuf.ByteString;
+import dev.store.server.core.records.ViewMemory;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The in-memory view of the change requests that wait for a decision, which the metrics report. */
 public final class OpenRequests implements RecordView {
@@ -76,7 +76,9 @@ public final class OpenRequests implements RecordView {
 
     private static void update(Map<Id, Long> open, Id id, @Nullable KeyRecord row) {
         if (row != null
-                && StoredRequest.parse(ChangeRequestRecord.parser(), row.value()).getRequest().getState()
+                && StoredRequest.parse(ChangeRequestRecord.parser(), row.value())
+                                .getRequest()
+                                .getState()
                         == ChangeRequest.State.STATE_OPEN) {
             open.put(id, row.createdAtMs());
         } else {

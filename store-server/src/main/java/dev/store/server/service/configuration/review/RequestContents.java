@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.review;
 
-import java.util.function.Predicate;
 import dev.store.api.v1.ReviewChange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -9,6 +8,7 @@ import dev.store.raft.v1.ChangeContentRecord;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import java.util.function.Predicate;
 
 /** Stores and reads the write of a change request. A write with content of a secret entry is encrypted as a whole. */
 record RequestContents(Secrets secrets) {

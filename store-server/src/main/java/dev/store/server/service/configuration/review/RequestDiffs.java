@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.review;
 
-import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Describes everything that an open change request would change. One instance serves one read. */
@@ -50,7 +50,12 @@ final class RequestDiffs {
     private int bytesLeft = Limits.RESULT_BYTES - 2 * Limits.REQUEST_BYTES;
 
     /** @param revealedTo the caller that has asked for the diffs of secret entries; null to mask them */
-    RequestDiffs(KeyspaceView view, RequestedWrite write, Secrets secrets, @Nullable Caller revealedTo, Predicate<EntryName> formerSecrets) {
+    RequestDiffs(
+            KeyspaceView view,
+            RequestedWrite write,
+            Secrets secrets,
+            @Nullable Caller revealedTo,
+            Predicate<EntryName> formerSecrets) {
         this.formerSecrets = formerSecrets;
         this.secrets = secrets;
         this.revealedTo = revealedTo;

@@ -23,10 +23,10 @@ import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.records.FeatureLevelCheck;
-import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
@@ -189,7 +189,7 @@ public final class ReviewService implements BindableService {
                         context.contents().read(view, stored),
                         context.config().secrets(),
                         request.getReveal() ? caller : null,
- RequestContents.formerSecrets(view, stored));
+                        RequestContents.formerSecrets(view, stored));
                 for (ReviewTarget target : response.getRequest().getTargetsList()) {
                     response.addDiffs(diffs.of(
                             new EntryName(caller.namespace(), target.getGroup(), target.getName()),

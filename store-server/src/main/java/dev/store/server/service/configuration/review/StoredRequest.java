@@ -204,7 +204,7 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
                 .setState(state)
                 .setClosedBy(RecordCreator.stored(by.principal()))
                 .setClosedByName(by.claims().displayName())
-.setClosingComment(comment);
+                .setClosingComment(comment);
         return command.whenModifiedAt(key(id()), row.modRevision())
                 .put(key(id()), closed.build())
                 .delete(contentKey(id()))

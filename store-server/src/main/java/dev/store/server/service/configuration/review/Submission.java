@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.review;
 
-import dev.store.server.service.configuration.secret.Secrets;
-import java.util.stream.Stream;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -20,11 +18,13 @@ import dev.store.server.core.records.VersionFloors;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.StaleRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Stores a change request. The write is planned as if it were made now, which runs all its checks, and the plan is discarded. */
 final class Submission implements Change<ReviewSubmitResponse> {
@@ -81,7 +81,9 @@ final class Submission implements Change<ReviewSubmitResponse> {
         }
         record.addAllWarnings(trial.lostProtection())
                 // Other warnings may quote content that the readers of the request must not see.
-.addAllWarnings(trial.warnings().stream().filter(Secrets::isAboutSecrecy).toList())
+                .addAllWarnings(trial.warnings().stream()
+                        .filter(Secrets::isAboutSecrecy)
+                        .toList())
                 .addAllWarnings(new PlaceholderWarnings(view, caller.namespace()).about(write));
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
@@ -98,7 +100,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         .setState(ChangeRequest.State.STATE_OPEN)
                         .setKind(write.kind())
                         .setRequester(caller.principal())
-.setRequesterName(caller.claims().displayName())
+                        .setRequesterName(caller.claims().displayName())
                         .setAuthor(write.text("author"))
                         .setComment(write.text("comment")))
                 .addAllRequesterLineage(context.reviewers().lineage(caller.principal()))
@@ -139,7 +141,9 @@ final class Submission implements Change<ReviewSubmitResponse> {
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(result.getRevision()))
                 .setRequest(stored.toProto())
-                .addAllWarnings(Stream.concat(stored.record().getWarningsList().stream(), trial.warnings().stream()).distinct().toList())
+                .addAllWarnings(Stream.concat(stored.record().getWarningsList().stream(), trial.warnings().stream())
+                        .distinct()
+                        .toList())
                 .build();
     }
 }

@@ -1,8 +1,5 @@
 package dev.store.server.service.configuration.secret;
 
-import java.util.regex.Pattern;
-import dev.store.server.service.configuration.request.ConfigPermissions;
-import dev.store.server.core.records.FeatureLevelCheck;
 import com.google.protobuf.ByteString;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.AccessAction;
@@ -13,10 +10,13 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.records.FeatureLevelCheck;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * Encrypts and decrypts the content of secret entries. Thread-safe.

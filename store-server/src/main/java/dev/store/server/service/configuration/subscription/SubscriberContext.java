@@ -1,11 +1,11 @@
 package dev.store.server.service.configuration.subscription;
 
-import dev.store.raft.v1.ConfigRecord;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.quota.Quotas;
@@ -116,7 +116,9 @@ public record SubscriberContext(
             boolean secret = stored.find(name).filter(ConfigRecord::getSecret).isPresent();
             boolean gap = plan.from() > 0
                     && !(between(stored, name, plan, entries)
-                            && entries.stream().allMatch(entry -> !entry.getSecret() || (secret && secrets.canOpen(stored, name, entry))));
+                            && entries.stream()
+                                    .allMatch(entry ->
+                                            !entry.getSecret() || (secret && secrets.canOpen(stored, name, entry))));
             if (gap) {
                 entries.clear();
             }

@@ -1,20 +1,21 @@
 package dev.store.server.service.configuration.review;
 
-import dev.store.api.v1.ConfigSetRetentionRequest;
-import dev.store.api.v1.ConfigRetention;
-import dev.store.api.v1.ReviewChange;
-import dev.store.api.v1.EventFilter;
-import dev.store.api.v1.ListEventsRequest;
-import dev.store.api.v1.EventsGrpc;
-import dev.store.api.v1.ChangeEvent;
-import dev.store.server.testing.TestAccessControl;
-import org.junit.jupiter.api.Test;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.net.http.HttpClient;
-import java.net.URI;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.ChangeEvent;
+import dev.store.api.v1.ConfigRetention;
+import dev.store.api.v1.ConfigSetRetentionRequest;
+import dev.store.api.v1.EventFilter;
+import dev.store.api.v1.EventsGrpc;
+import dev.store.api.v1.ListEventsRequest;
+import dev.store.api.v1.ReviewChange;
+import dev.store.server.testing.TestAccessControl;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Tests that change requests appear in the event feed and in the metrics. */
 class RequestEventsTest extends OneReviewNode {
@@ -45,7 +46,9 @@ class RequestEventsTest extends OneReviewNode {
         long retention = submit(
                 "alice",
                 ReviewChange.newBuilder()
-                        .setSetRetention(ConfigSetRetentionRequest.newBuilder().setGroup("pay").setRetention(ConfigRetention.newBuilder().setMaxVersions(5))));
+                        .setSetRetention(ConfigSetRetentionRequest.newBuilder()
+                                .setGroup("pay")
+                                .setRetention(ConfigRetention.newBuilder().setMaxVersions(5))));
         review("bob").approve(decision(retention));
 
         assertThat(events("bob", ""))
