@@ -39,6 +39,8 @@ const (
 	Config_Diff_FullMethodName         = "/store.v1.Config/Diff"
 	Config_Rollback_FullMethodName     = "/store.v1.Config/Rollback"
 	Config_SetRetention_FullMethodName = "/store.v1.Config/SetRetention"
+	Config_Plan_FullMethodName         = "/store.v1.Config/Plan"
+	Config_Apply_FullMethodName        = "/store.v1.Config/Apply"
 	Config_SetSchema_FullMethodName    = "/store.v1.Config/SetSchema"
 	Config_DeleteSchema_FullMethodName = "/store.v1.Config/DeleteSchema"
 	Config_ListSchemas_FullMethodName  = "/store.v1.Config/ListSchemas"
@@ -93,6 +95,18 @@ type ConfigClient interface {
 	// Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
 	// effect when an entry is next published, or when the leader next checks it.
 	SetRetention(ctx context.Context, in *ConfigSetRetentionRequest, opts ...grpc.CallOption) (*ConfigSetRetentionResponse, error)
+	// Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+	// changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+	//
+	// Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
+	// needs approval below feature level 13.
+	Plan(ctx context.Context, in *ConfigPlanRequest, opts ...grpc.CallOption) (*ConfigPlanResponse, error)
+	// Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+	//
+	// Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+	// entry with a broken reference.
+	Apply(ctx context.Context, in *ConfigApplyRequest, opts ...grpc.CallOption) (*ConfigApplyResponse, error)
 	// Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
 	// the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
 	// it.
@@ -237,6 +251,24 @@ func (c *configClient) Rollback(ctx context.Context, in *ConfigRollbackRequest, 
 func (c *configClient) SetRetention(ctx context.Context, in *ConfigSetRetentionRequest, opts ...grpc.CallOption) (*ConfigSetRetentionResponse, error) {
 	out := new(ConfigSetRetentionResponse)
 	err := c.cc.Invoke(ctx, Config_SetRetention_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *configClient) Plan(ctx context.Context, in *ConfigPlanRequest, opts ...grpc.CallOption) (*ConfigPlanResponse, error) {
+	out := new(ConfigPlanResponse)
+	err := c.cc.Invoke(ctx, Config_Plan_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *configClient) Apply(ctx context.Context, in *ConfigApplyRequest, opts ...grpc.CallOption) (*ConfigApplyResponse, error) {
+	out := new(ConfigApplyResponse)
+	err := c.cc.Invoke(ctx, Config_Apply_FullMethodName, in, out, opts...)
 	if err != nil {
 		return nil, err
 	}
@@ -405,6 +437,18 @@ type ConfigServer interface {
 	// Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
 	// effect when an entry is next published, or when the leader next checks it.
 	SetRetention(context.Context, *ConfigSetRetentionRequest) (*ConfigSetRetentionResponse, error)
+	// Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+	// changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+	//
+	// Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
+	// needs approval below feature level 13.
+	Plan(context.Context, *ConfigPlanRequest) (*ConfigPlanResponse, error)
+	// Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+	//
+	// Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+	// entry with a broken reference.
+	Apply(context.Context, *ConfigApplyRequest) (*ConfigApplyResponse, error)
 	// Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
 	// the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
 	// it.
@@ -479,6 +523,12 @@ func (UnimplementedConfigServer) Rollback(context.Context, *ConfigRollbackReques
 }
 func (UnimplementedConfigServer) SetRetention(context.Context, *ConfigSetRetentionRequest) (*ConfigSetRetentionResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SetRetention not implemented")
+}
+func (UnimplementedConfigServer) Plan(context.Context, *ConfigPlanRequest) (*ConfigPlanResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method Plan not implemented")
+}
+func (UnimplementedConfigServer) Apply(context.Context, *ConfigApplyRequest) (*ConfigApplyResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method Apply not implemented")
 }
 func (UnimplementedConfigServer) SetSchema(context.Context, *ConfigSetSchemaRequest) (*ConfigSetSchemaResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SetSchema not implemented")
@@ -738,6 +788,42 @@ func _Config_SetRetention_Handler(srv interface{}, ctx context.Context, dec func
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ConfigServer).SetRetention(ctx, req.(*ConfigSetRetentionRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Config_Plan_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigPlanRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).Plan(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_Plan_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).Plan(ctx, req.(*ConfigPlanRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Config_Apply_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigApplyRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).Apply(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_Apply_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).Apply(ctx, req.(*ConfigApplyRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1002,6 +1088,14 @@ var Config_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetRetention",
 			Handler:    _Config_SetRetention_Handler,
+		},
+		{
+			MethodName: "Plan",
+			Handler:    _Config_Plan_Handler,
+		},
+		{
+			MethodName: "Apply",
+			Handler:    _Config_Apply_Handler,
 		},
 		{
 			MethodName: "SetSchema",

@@ -1281,6 +1281,436 @@ class ConfigDeleteResponse(google.protobuf.message.Message):
 global___ConfigDeleteResponse = ConfigDeleteResponse
 
 @typing_extensions.final
+class ConfigSource(google.protobuf.message.Message):
+    """The state that a namespace should have, or one part of it. The server concatenates the lists of all parts."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    DRAFTS_FIELD_NUMBER: builtins.int
+    WITHHELD_FIELD_NUMBER: builtins.int
+    SCHEMAS_FIELD_NUMBER: builtins.int
+    SCOPE_FIELD_NUMBER: builtins.int
+    SELECTED_GROUPS_FIELD_NUMBER: builtins.int
+    SELECTED_ENTRIES_FIELD_NUMBER: builtins.int
+    NAMED_SECRETS_FIELD_NUMBER: builtins.int
+    DRAFTS_ONLY_FIELD_NUMBER: builtins.int
+    @property
+    def drafts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
+        """The entries. Their `keep` fields mark the metadata that the source does not state. `expected_version` is ignored."""
+    @property
+    def withheld(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
+        """Entries whose content the source cannot provide, such as secrets. They are neither written nor deleted. Only `key`
+        and `secret` count.
+        """
+    @property
+    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchema]: ...
+    @property
+    def scope(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The groups to compare. If empty, they are those of the source, or with `prune` all groups."""
+    @property
+    def selected_groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Limits the plan to these groups and entries, and to the named secrets. If both are empty, it covers everything."""
+    @property
+    def selected_entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKey]: ...
+    @property
+    def named_secrets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKey]:
+        """The secrets that the plan may replace or delete. A draft that is named here is published as a secret."""
+    drafts_only: builtins.bool
+    """Compares only the entries of `drafts`, as Publish does: a secret is replaced although it is not named, and the plan
+    also lists the unchanged entries and the diffs of new ones. It cannot be combined with `prune`.
+    """
+    def __init__(
+        self,
+        *,
+        drafts: collections.abc.Iterable[global___ConfigDraft] | None = ...,
+        withheld: collections.abc.Iterable[global___ConfigDraft] | None = ...,
+        schemas: collections.abc.Iterable[global___ConfigSchema] | None = ...,
+        scope: collections.abc.Iterable[builtins.str] | None = ...,
+        selected_groups: collections.abc.Iterable[builtins.str] | None = ...,
+        selected_entries: collections.abc.Iterable[global___ConfigKey] | None = ...,
+        named_secrets: collections.abc.Iterable[global___ConfigKey] | None = ...,
+        drafts_only: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["drafts", b"drafts", "drafts_only", b"drafts_only", "named_secrets", b"named_secrets", "schemas", b"schemas", "scope", b"scope", "selected_entries", b"selected_entries", "selected_groups", b"selected_groups", "withheld", b"withheld"]) -> None: ...
+
+global___ConfigSource = ConfigSource
+
+@typing_extensions.final
+class ConfigPlanRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    class _Mode:
+        ValueType = typing.NewType("ValueType", builtins.int)
+        V: typing_extensions.TypeAlias = ValueType
+
+    class _ModeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ConfigPlanRequest._Mode.ValueType], builtins.type):  # noqa: F821
+        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+        MODE_UNSPECIFIED: ConfigPlanRequest._Mode.ValueType  # 0
+        """A validated plan."""
+        MODE_DRY_RUN: ConfigPlanRequest._Mode.ValueType  # 1
+        """The same, but a missing permission to write is a warning."""
+        MODE_COMPARE: ConfigPlanRequest._Mode.ValueType  # 2
+        """Only the differences: no validation and no steps. A named secret needs the action REVEAL."""
+
+    class Mode(_Mode, metaclass=_ModeEnumTypeWrapper):
+        """How much of a plan is made."""
+
+    MODE_UNSPECIFIED: ConfigPlanRequest.Mode.ValueType  # 0
+    """A validated plan."""
+    MODE_DRY_RUN: ConfigPlanRequest.Mode.ValueType  # 1
+    """The same, but a missing permission to write is a warning."""
+    MODE_COMPARE: ConfigPlanRequest.Mode.ValueType  # 2
+    """Only the differences: no validation and no steps. A named secret needs the action REVEAL."""
+
+    NAMESPACE_FIELD_NUMBER: builtins.int
+    UPLOAD_ID_FIELD_NUMBER: builtins.int
+    PARTS_FIELD_NUMBER: builtins.int
+    SOURCE_FIELD_NUMBER: builtins.int
+    PART_FIELD_NUMBER: builtins.int
+    OFFSET_FIELD_NUMBER: builtins.int
+    PLAN_ID_FIELD_NUMBER: builtins.int
+    MODE_FIELD_NUMBER: builtins.int
+    PRUNE_FIELD_NUMBER: builtins.int
+    FORCE_FIELD_NUMBER: builtins.int
+    REQUEST_FIELD_NUMBER: builtins.int
+    OVERRIDE_FIELD_NUMBER: builtins.int
+    ALLOW_UNRESOLVED_FIELD_NUMBER: builtins.int
+    namespace: builtins.str
+    """Namespace; empty means "default"."""
+    upload_id: builtins.str
+    """A new random string for each plan, 16 to 64 characters. All calls of one plan have the same id and options. A member
+    keeps the parts and the result until it has sent the last page, or for a minute after the latest call.
+    """
+    parts: builtins.int
+    """The number of parts of the source, 1 to 1000; 0 means 1."""
+    @property
+    def source(self) -> global___ConfigSource:
+        """One part of the source, and its index from 0. Send the first part, and then the one that `missing_part` asks for."""
+    part: builtins.int
+    offset: builtins.int
+    """The number of items that earlier pages have returned, and their plan id. The call fails with
+    ABORTED/VERSION_CONFLICT if this member's plan has another id.
+    """
+    plan_id: builtins.str
+    mode: global___ConfigPlanRequest.Mode.ValueType
+    prune: builtins.bool
+    """Also deletes the entries and schemas that the source lacks."""
+    force: builtins.bool
+    """Warns about broken references instead of failing."""
+    request: builtins.bool
+    """Plans every step for a change request, even where no rule requires one."""
+    override: builtins.bool
+    """Plans every step for an emergency override, so that none needs approval."""
+    allow_unresolved: builtins.bool
+    """As in ConfigApplyRequest."""
+    def __init__(
+        self,
+        *,
+        namespace: builtins.str = ...,
+        upload_id: builtins.str = ...,
+        parts: builtins.int = ...,
+        source: global___ConfigSource | None = ...,
+        part: builtins.int = ...,
+        offset: builtins.int = ...,
+        plan_id: builtins.str = ...,
+        mode: global___ConfigPlanRequest.Mode.ValueType = ...,
+        prune: builtins.bool = ...,
+        force: builtins.bool = ...,
+        request: builtins.bool = ...,
+        override: builtins.bool = ...,
+        allow_unresolved: builtins.bool = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_source", b"_source", "source", b"source"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_source", b"_source", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_source", b"_source"]) -> typing_extensions.Literal["source"] | None: ...
+
+global___ConfigPlanRequest = ConfigPlanRequest
+
+@typing_extensions.final
+class ConfigPlanResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    MISSING_PART_FIELD_NUMBER: builtins.int
+    PENDING_FIELD_NUMBER: builtins.int
+    PLAN_ID_FIELD_NUMBER: builtins.int
+    ITEMS_FIELD_NUMBER: builtins.int
+    MORE_FIELD_NUMBER: builtins.int
+    STEPS_FIELD_NUMBER: builtins.int
+    UNCHANGED_FIELD_NUMBER: builtins.int
+    WARNINGS_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    missing_part: builtins.int
+    """The member lacks this part of the source. No other field is set."""
+    pending: builtins.bool
+    """The member is still planning. No other field is set."""
+    plan_id: builtins.str
+    """Identifies the changes and the versions that they replace. It does not depend on the content of secrets."""
+    @property
+    def items(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigPlanItem]:
+        """The changed entries, the changed schemas, and then the ignored ones, each sorted by name."""
+    more: builtins.bool
+    """True if more items follow. Repeat the request with `offset` and `plan_id`."""
+    @property
+    def steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigPlanStep]:
+        """The remaining fields are set on the last page. Each step is one call of Apply, or one change request."""
+    unchanged: builtins.int
+    """The number of selected entries that are the same in the source and the namespace."""
+    @property
+    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """At most 100."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        missing_part: builtins.int | None = ...,
+        pending: builtins.bool = ...,
+        plan_id: builtins.str = ...,
+        items: collections.abc.Iterable[global___ConfigPlanItem] | None = ...,
+        more: builtins.bool = ...,
+        steps: collections.abc.Iterable[global___ConfigPlanStep] | None = ...,
+        unchanged: builtins.int = ...,
+        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "missing_part", b"missing_part"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_missing_part", b"_missing_part"]) -> typing_extensions.Literal["missing_part"] | None: ...
+
+global___ConfigPlanResponse = ConfigPlanResponse
+
+@typing_extensions.final
+class ConfigPlanItem(google.protobuf.message.Message):
+    """An entry or a schema that differs, or may differ, between a source and a namespace."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    class _Action:
+        ValueType = typing.NewType("ValueType", builtins.int)
+        V: typing_extensions.TypeAlias = ValueType
+
+    class _ActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ConfigPlanItem._Action.ValueType], builtins.type):  # noqa: F821
+        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+        ACTION_UNSPECIFIED: ConfigPlanItem._Action.ValueType  # 0
+        """Not set."""
+        ACTION_CREATE: ConfigPlanItem._Action.ValueType  # 1
+        ACTION_UPDATE: ConfigPlanItem._Action.ValueType  # 2
+        ACTION_DELETE: ConfigPlanItem._Action.ValueType  # 3
+        ACTION_IGNORE: ConfigPlanItem._Action.ValueType  # 4
+        """The item stays as it is."""
+        ACTION_UNCHANGED: ConfigPlanItem._Action.ValueType  # 5
+        """Only with `drafts_only`: the entry is the same on both sides."""
+
+    class Action(_Action, metaclass=_ActionEnumTypeWrapper):
+        """What a plan does with an item."""
+
+    ACTION_UNSPECIFIED: ConfigPlanItem.Action.ValueType  # 0
+    """Not set."""
+    ACTION_CREATE: ConfigPlanItem.Action.ValueType  # 1
+    ACTION_UPDATE: ConfigPlanItem.Action.ValueType  # 2
+    ACTION_DELETE: ConfigPlanItem.Action.ValueType  # 3
+    ACTION_IGNORE: ConfigPlanItem.Action.ValueType  # 4
+    """The item stays as it is."""
+    ACTION_UNCHANGED: ConfigPlanItem.Action.ValueType  # 5
+    """Only with `drafts_only`: the entry is the same on both sides."""
+
+    KEY_FIELD_NUMBER: builtins.int
+    SCHEMA_FIELD_NUMBER: builtins.int
+    ACTION_FIELD_NUMBER: builtins.int
+    EXPECTED_FIELD_NUMBER: builtins.int
+    DRAFT_FIELD_NUMBER: builtins.int
+    DIFF_FIELD_NUMBER: builtins.int
+    DETAILS_FIELD_NUMBER: builtins.int
+    REASON_FIELD_NUMBER: builtins.int
+    DIFFERS_FIELD_NUMBER: builtins.int
+    STEP_FIELD_NUMBER: builtins.int
+    DETACH_STEP_FIELD_NUMBER: builtins.int
+    NEXT_VERSION_FIELD_NUMBER: builtins.int
+    @property
+    def key(self) -> global___ConfigKey:
+        """The name is empty for the schema of a group."""
+    schema: builtins.bool
+    """True if the item is the schema of `key`, and not the entry."""
+    action: global___ConfigPlanItem.Action.ValueType
+    expected: builtins.int
+    """The version of the entry, or the revision of the schema, that the plan has seen; 0 if there was none."""
+    @property
+    def draft(self) -> global___ConfigDraft:
+        """For an entry that is not ignored: its complete metadata. Add the source's content to get the draft for Apply."""
+    diff: builtins.str
+    """The unified diff of an updated entry, or the changed lines of a schema. Empty for a secret."""
+    @property
+    def details(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The other changes, such as those of the type or the labels."""
+    reason: builtins.str
+    """Why the item is ignored."""
+    differs: builtins.bool
+    """For an ignored item: true if it is known to differ, because only one side has it or keeps it secret."""
+    step: builtins.int
+    """The index of the step that makes the change."""
+    detach_step: builtins.int
+    """For an updated schema: the index of an earlier step that deletes it, because no order of steps satisfies both schemas."""
+    next_version: builtins.int
+    """In a validated plan: the number that the entry's new version would get."""
+    def __init__(
+        self,
+        *,
+        key: global___ConfigKey | None = ...,
+        schema: builtins.bool = ...,
+        action: global___ConfigPlanItem.Action.ValueType = ...,
+        expected: builtins.int = ...,
+        draft: global___ConfigDraft | None = ...,
+        diff: builtins.str = ...,
+        details: collections.abc.Iterable[builtins.str] | None = ...,
+        reason: builtins.str = ...,
+        differs: builtins.bool = ...,
+        step: builtins.int = ...,
+        detach_step: builtins.int | None = ...,
+        next_version: builtins.int = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_detach_step", b"_detach_step", "detach_step", b"detach_step", "draft", b"draft", "key", b"key"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_detach_step", b"_detach_step", "action", b"action", "detach_step", b"detach_step", "details", b"details", "diff", b"diff", "differs", b"differs", "draft", b"draft", "expected", b"expected", "key", b"key", "next_version", b"next_version", "reason", b"reason", "schema", b"schema", "step", b"step"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_detach_step", b"_detach_step"]) -> typing_extensions.Literal["detach_step"] | None: ...
+
+global___ConfigPlanItem = ConfigPlanItem
+
+@typing_extensions.final
+class ConfigPlanStep(google.protobuf.message.Message):
+    """One transaction of a plan. Every step leaves a valid state, so a new plan continues an interrupted one."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    NEEDS_APPROVAL_FIELD_NUMBER: builtins.int
+    WAITS_FIELD_NUMBER: builtins.int
+    needs_approval: builtins.bool
+    """Submit the step as a change request (store.v1.Review)."""
+    waits: builtins.bool
+    """The step depends on an earlier one that needs approval. Leave it out, and plan again after the approval."""
+    def __init__(
+        self,
+        *,
+        needs_approval: builtins.bool = ...,
+        waits: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["needs_approval", b"needs_approval", "waits", b"waits"]) -> None: ...
+
+global___ConfigPlanStep = ConfigPlanStep
+
+@typing_extensions.final
+class ConfigApplyRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: builtins.int
+    OPERATION_FIELD_NUMBER: builtins.int
+    DRAFTS_FIELD_NUMBER: builtins.int
+    DELETIONS_FIELD_NUMBER: builtins.int
+    SCHEMAS_FIELD_NUMBER: builtins.int
+    AUTHOR_FIELD_NUMBER: builtins.int
+    COMMENT_FIELD_NUMBER: builtins.int
+    FORCE_FIELD_NUMBER: builtins.int
+    ALLOW_UNRESOLVED_FIELD_NUMBER: builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
+    namespace: builtins.str
+    """Namespace; empty means "default"."""
+    @property
+    def operation(self) -> store_client.v1.common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+    @property
+    def drafts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
+        """The three lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema."""
+    @property
+    def deletions(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDeletion]: ...
+    @property
+    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchemaChange]: ...
+    author: builtins.str
+    comment: builtins.str
+    force: builtins.bool
+    """Warns about broken references instead of failing."""
+    allow_unresolved: builtins.bool
+    """Only warns about the broken references of new entries. An import needs this, because an export can hold such entries."""
+    keep_protection: builtins.bool
+    """As in ConfigPublishRequest."""
+    override_reason: builtins.str
+    def __init__(
+        self,
+        *,
+        namespace: builtins.str = ...,
+        operation: store_client.v1.common_pb2.OperationId | None = ...,
+        drafts: collections.abc.Iterable[global___ConfigDraft] | None = ...,
+        deletions: collections.abc.Iterable[global___ConfigDeletion] | None = ...,
+        schemas: collections.abc.Iterable[global___ConfigSchemaChange] | None = ...,
+        author: builtins.str = ...,
+        comment: builtins.str = ...,
+        force: builtins.bool = ...,
+        allow_unresolved: builtins.bool = ...,
+        keep_protection: builtins.bool = ...,
+        override_reason: builtins.str = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+
+global___ConfigApplyRequest = ConfigApplyRequest
+
+@typing_extensions.final
+class ConfigSchemaChange(google.protobuf.message.Message):
+    """Attaches, replaces or detaches a schema."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    GROUP_FIELD_NUMBER: builtins.int
+    NAME_FIELD_NUMBER: builtins.int
+    SCHEMA_FIELD_NUMBER: builtins.int
+    EXPECTED_REVISION_FIELD_NUMBER: builtins.int
+    group: builtins.str
+    name: builtins.str
+    """Empty: the schema of the group."""
+    schema: builtins.bytes
+    """Empty detaches the schema."""
+    expected_revision: builtins.int
+    """As in ConfigSetSchemaRequest."""
+    def __init__(
+        self,
+        *,
+        group: builtins.str = ...,
+        name: builtins.str = ...,
+        schema: builtins.bytes = ...,
+        expected_revision: builtins.int | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision", "group", b"group", "name", b"name", "schema", b"schema"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_revision", b"_expected_revision"]) -> typing_extensions.Literal["expected_revision"] | None: ...
+
+global___ConfigSchemaChange = ConfigSchemaChange
+
+@typing_extensions.final
+class ConfigApplyResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    OUTCOMES_FIELD_NUMBER: builtins.int
+    WARNINGS_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    @property
+    def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigOutcome]:
+        """The drafts and then the deletions, in the order of the request."""
+    @property
+    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        outcomes: collections.abc.Iterable[global___ConfigOutcome] | None = ...,
+        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]) -> None: ...
+
+global___ConfigApplyResponse = ConfigApplyResponse
+
+@typing_extensions.final
 class ConfigPurgeRequest(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 

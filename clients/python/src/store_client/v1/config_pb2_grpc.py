@@ -74,6 +74,16 @@ class ConfigStub(object):
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigSetRetentionRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_config__pb2.ConfigSetRetentionResponse.FromString,
                 )
+        self.Plan = channel.unary_unary(
+                '/store.v1.Config/Plan',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigPlanRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigPlanResponse.FromString,
+                )
+        self.Apply = channel.unary_unary(
+                '/store.v1.Config/Apply',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigApplyRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigApplyResponse.FromString,
+                )
         self.SetSchema = channel.unary_unary(
                 '/store.v1.Config/SetSchema',
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigSetSchemaRequest.SerializeToString,
@@ -231,6 +241,28 @@ class ConfigServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Plan(self, request, context):
+        """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+        changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+
+        Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
+        needs approval below feature level 13.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Apply(self, request, context):
+        """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+
+        Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+        entry with a broken reference.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def SetSchema(self, request, context):
         """Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
         the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
@@ -380,6 +412,16 @@ def add_ConfigServicer_to_server(servicer, server):
                     servicer.SetRetention,
                     request_deserializer=store_dot_v1_dot_config__pb2.ConfigSetRetentionRequest.FromString,
                     response_serializer=store_dot_v1_dot_config__pb2.ConfigSetRetentionResponse.SerializeToString,
+            ),
+            'Plan': grpc.unary_unary_rpc_method_handler(
+                    servicer.Plan,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigPlanRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigPlanResponse.SerializeToString,
+            ),
+            'Apply': grpc.unary_unary_rpc_method_handler(
+                    servicer.Apply,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigApplyRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigApplyResponse.SerializeToString,
             ),
             'SetSchema': grpc.unary_unary_rpc_method_handler(
                     servicer.SetSchema,
@@ -647,6 +689,40 @@ class Config(object):
         return grpc.experimental.unary_unary(request, target, '/store.v1.Config/SetRetention',
             store_dot_v1_dot_config__pb2.ConfigSetRetentionRequest.SerializeToString,
             store_dot_v1_dot_config__pb2.ConfigSetRetentionResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Plan(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Config/Plan',
+            store_dot_v1_dot_config__pb2.ConfigPlanRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigPlanResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Apply(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Config/Apply',
+            store_dot_v1_dot_config__pb2.ConfigApplyRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigApplyResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -97,6 +97,26 @@ class ConfigStub:
     """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
     effect when an entry is next published, or when the leader next checks it.
     """
+    Plan: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.config_pb2.ConfigPlanRequest,
+        store_client.v1.config_pb2.ConfigPlanResponse,
+    ]
+    """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+    changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+
+    Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+    Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
+    needs approval below feature level 13.
+    """
+    Apply: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.config_pb2.ConfigApplyRequest,
+        store_client.v1.config_pb2.ConfigApplyResponse,
+    ]
+    """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+
+    Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+    entry with a broken reference.
+    """
     SetSchema: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigSetSchemaRequest,
         store_client.v1.config_pb2.ConfigSetSchemaResponse,
@@ -276,6 +296,30 @@ class ConfigServicer(metaclass=abc.ABCMeta):
     ) -> store_client.v1.config_pb2.ConfigSetRetentionResponse:
         """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
         effect when an entry is next published, or when the leader next checks it.
+        """
+    @abc.abstractmethod
+    def Plan(
+        self,
+        request: store_client.v1.config_pb2.ConfigPlanRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.config_pb2.ConfigPlanResponse:
+        """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+        changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+
+        Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
+        needs approval below feature level 13.
+        """
+    @abc.abstractmethod
+    def Apply(
+        self,
+        request: store_client.v1.config_pb2.ConfigApplyRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.config_pb2.ConfigApplyResponse:
+        """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+
+        Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+        entry with a broken reference.
         """
     @abc.abstractmethod
     def SetSchema(

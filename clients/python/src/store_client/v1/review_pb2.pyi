@@ -169,6 +169,7 @@ class ReviewChange(google.protobuf.message.Message):
     DELETE_SCHEMA_FIELD_NUMBER: builtins.int
     SET_RETENTION_FIELD_NUMBER: builtins.int
     PURGE_FIELD_NUMBER: builtins.int
+    APPLY_FIELD_NUMBER: builtins.int
     @property
     def publish(self) -> store_client.v1.config_pb2.ConfigPublishRequest: ...
     @property
@@ -187,6 +188,9 @@ class ReviewChange(google.protobuf.message.Message):
     def set_retention(self) -> store_client.v1.config_pb2.ConfigSetRetentionRequest: ...
     @property
     def purge(self) -> store_client.v1.config_pb2.ConfigPurgeRequest: ...
+    @property
+    def apply(self) -> store_client.v1.config_pb2.ConfigApplyRequest:
+        """Needs feature level 13."""
     def __init__(
         self,
         *,
@@ -199,10 +203,11 @@ class ReviewChange(google.protobuf.message.Message):
         delete_schema: store_client.v1.config_pb2.ConfigDeleteSchemaRequest | None = ...,
         set_retention: store_client.v1.config_pb2.ConfigSetRetentionRequest | None = ...,
         purge: store_client.v1.config_pb2.ConfigPurgeRequest | None = ...,
+        apply: store_client.v1.config_pb2.ConfigApplyRequest | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["write", b"write"]) -> typing_extensions.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge"] | None: ...
+    def HasField(self, field_name: typing_extensions.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> None: ...
+    def WhichOneof(self, oneof_group: typing_extensions.Literal["write", b"write"]) -> typing_extensions.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge", "apply"] | None: ...
 
 global___ReviewChange = ReviewChange
 
@@ -305,19 +310,23 @@ class ReviewTarget(google.protobuf.message.Message):
     GROUP_FIELD_NUMBER: builtins.int
     NAME_FIELD_NUMBER: builtins.int
     BASE_VERSION_FIELD_NUMBER: builtins.int
+    SCHEMA_FIELD_NUMBER: builtins.int
     group: builtins.str
     name: builtins.str
     """Empty for the schema or the retention of a whole group."""
     base_version: builtins.int
     """The newest version when the request was submitted; 0 if the entry did not exist, and for schemas and retention."""
+    schema: builtins.bool
+    """In a request of the kind "apply": true if the target is the schema, and not the entry."""
     def __init__(
         self,
         *,
         group: builtins.str = ...,
         name: builtins.str = ...,
         base_version: builtins.int = ...,
+        schema: builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["base_version", b"base_version", "group", b"group", "name", b"name"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["base_version", b"base_version", "group", b"group", "name", b"name", "schema", b"schema"]) -> None: ...
 
 global___ReviewTarget = ReviewTarget
 
@@ -328,6 +337,7 @@ class ReviewSubmitRequest(google.protobuf.message.Message):
     NAMESPACE_FIELD_NUMBER: builtins.int
     OPERATION_FIELD_NUMBER: builtins.int
     CHANGE_FIELD_NUMBER: builtins.int
+    REPLACE_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
@@ -335,15 +345,20 @@ class ReviewSubmitRequest(google.protobuf.message.Message):
         """Optional idempotency key that makes retries safe."""
     @property
     def change(self) -> global___ReviewChange: ...
+    replace: builtins.bool
+    """Withdraws the caller's open requests from earlier plans for the same entries or schemas, so that a pipeline can run
+    many times. If one of them makes the same change and holds no secret, that request stays and is returned.
+    """
     def __init__(
         self,
         *,
         namespace: builtins.str = ...,
         operation: store_client.v1.common_pb2.OperationId | None = ...,
         change: global___ReviewChange | None = ...,
+        replace: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "change", b"change", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "change", b"change", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "change", b"change", "namespace", b"namespace", "operation", b"operation", "replace", b"replace"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
 
 global___ReviewSubmitRequest = ReviewSubmitRequest
@@ -355,6 +370,7 @@ class ReviewSubmitResponse(google.protobuf.message.Message):
     HEADER_FIELD_NUMBER: builtins.int
     REQUEST_FIELD_NUMBER: builtins.int
     WARNINGS_FIELD_NUMBER: builtins.int
+    WITHDRAWN_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
@@ -363,15 +379,19 @@ class ReviewSubmitResponse(google.protobuf.message.Message):
     @property
     def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
         """As in ReviewGetResponse."""
+    @property
+    def withdrawn(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.int]:
+        """The ids of the requests that this one has replaced."""
     def __init__(
         self,
         *,
         header: store_client.v1.common_pb2.ResponseHeader | None = ...,
         request: global___ChangeRequest | None = ...,
         warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        withdrawn: collections.abc.Iterable[builtins.int] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_request", b"_request", "header", b"header", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_request", b"_request", "header", b"header", "request", b"request", "warnings", b"warnings"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_request", b"_request", "header", b"header", "request", b"request", "warnings", b"warnings", "withdrawn", b"withdrawn"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_request", b"_request"]) -> typing_extensions.Literal["request"] | None: ...
 
 global___ReviewSubmitResponse = ReviewSubmitResponse

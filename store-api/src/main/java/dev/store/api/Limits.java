@@ -173,6 +173,12 @@ public final class Limits {
     /** Most entries of one publication or deletion. */
     public static final int CONFIG_RELEASE_ENTRIES = 64;
 
+    /** Most entries and schemas that one step of a plan changes atomically. */
+    public static final int CONFIG_STEP_CHANGES = 256;
+
+    /** Most parts in which the source of a plan is sent. */
+    public static final int CONFIG_PLAN_PARTS = 1_000;
+
     /** Most labels of an entry, an instance or a rule. */
     public static final int CONFIG_LABELS = 32;
 

@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigAcknowledgeResponse;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigBrowseResponse;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -24,6 +26,8 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigListSchemasResponse;
+import dev.store.api.v1.ConfigPlanRequest;
+import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigPurgeRequest;
@@ -49,6 +53,14 @@ public final class ConfigMethods {
 
     public static Method<ConfigPublishRequest, ConfigPublishResponse> publish() {
         return write("Publish", ConfigPublishResponse.parser());
+    }
+
+    public static Method<ConfigPlanRequest, ConfigPlanResponse> plan() {
+        return read("Plan", ConfigPlanResponse.parser());
+    }
+
+    public static Method<ConfigApplyRequest, ConfigApplyResponse> apply() {
+        return write("Apply", ConfigApplyResponse.parser());
     }
 
     public static Method<ConfigRotateKeyRequest, ConfigRotateKeyResponse> rotateKey() {

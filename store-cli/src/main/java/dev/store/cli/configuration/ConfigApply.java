@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigPlanItem;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.layouts.FileTree;
@@ -8,7 +9,6 @@ import dev.store.cli.layouts.WorkingTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -161,23 +161,23 @@ final class ConfigApply extends PlanCommand {
     }
 
     @Override
-    void checkDeletions(ChangePlan plan) {
+    void checkDeletions(ConfigSet source, ChangePlan plan) {
         if (!missing.isEmpty()) {
             throw FileTree.invalid(
                     missing.get(0),
                     "is in the commit but not checked out, so --prune could delete its entries" + COMPLETE);
         }
         ignoredSchemas.forEach((name, file) -> {
-            if (plan.schemas.containsKey(name)) {
+            if (plan.changes().anyMatch(item -> PlanPrinter.name(item).equals("schema " + name))) {
                 throw FileTree.invalid(
                         file, "was skipped, so --prune would delete its schema (expected: a file that git tracks)");
             }
         });
-        checkLayout(plan);
+        checkLayout(source, plan);
     }
 
     /** A wrong guess of the layout gives every file another name, and so makes every entry look deleted. */
-    private void checkLayout(ChangePlan plan) {
+    private void checkLayout(ConfigSet source, ChangePlan plan) {
         if (layout != Layout.auto || !searchPaths.isEmpty()) {
             return;
         }
@@ -185,8 +185,13 @@ final class ConfigApply extends PlanCommand {
         if (!misplaced.isEmpty()) {
             throw FileTree.invalid(misplaced.get(0), "was skipped, so --prune could delete its entry" + remedy);
         }
-        if (!plan.target.entries.isEmpty()
-                && Collections.disjoint(plan.source.entries.keySet(), plan.target.entries.keySet())) {
+        List<ConfigPlanItem> entries =
+                plan.items().stream().filter(item -> !item.getSchema()).toList();
+        boolean shared = plan.unchanged() > 0
+                || entries.stream()
+                        .anyMatch(
+                                item -> item.getExpected() != 0 && source.entries.containsKey(PlanPrinter.name(item)));
+        if (!shared && entries.stream().anyMatch(item -> item.getExpected() != 0)) {
             throw FileTree.invalid(
                     directory, "has none of the target's entries, so --prune would delete them all" + remedy);
         }

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigPlanItem;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -44,26 +45,24 @@ final class ConfigCompare extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         try (ConfigNamespace source = ConfigNamespace.open(this, client, from);
                 ConfigNamespace target = ConfigNamespace.open(this, client, to)) {
-            ConfigSet wanted = source.read(selection.groupsToRead(), true).retain(selection::includes);
-            ConfigSet present = target.read(selection.groupsToRead(), false).retain(selection::includes);
-            selection.requireFound(wanted, present);
-            if (wanted.groups().isEmpty() && present.groups().isEmpty()) {
+            ConfigSet wanted = source.read(selection.groupsToRead(), true);
+            selection.secrets.forEach(secret -> source.reveal(wanted, secret));
+            ChangePlan plan = PlanClient.comparing(
+                            context, target, selection.source(wanted).build())
+                    .plan();
+            if (wanted.groups().isEmpty() && plan.items().isEmpty()) {
                 // A drift check with mistyped names would always pass.
                 throw new IllegalArgumentException("neither " + from + " nor " + to
                         + " has a selected entry (expected: the names of existing namespaces)");
             }
-            for (String secret : selection.secrets) {
-                source.reveal(wanted, secret);
-                target.reveal(present, secret);
-            }
-            ChangePlan plan = new ChangePlan(wanted, present, selection.secrets, true);
-            print(new PlanPrinter(context, target, plan), plan);
+            print(new PlanPrinter(context, wanted, plan), plan);
             return differences(plan) == 0 ? ExitCode.OK : ExitCode.DIFFERENT;
         }
     }
 
     private static long differences(ChangePlan plan) {
-        return plan.changes.size() + plan.schemas.size() + plan.unmatched();
+        return plan.changes().count()
+                + plan.ignored().stream().filter(ConfigPlanItem::getDiffers).count();
     }
 
     private void print(PlanPrinter printer, ChangePlan plan) throws IOException {
@@ -75,9 +74,9 @@ final class ConfigCompare extends CallCommand {
             return;
         }
         printer.print(action -> switch (action) {
-            case CREATE -> "only in " + from + ":";
-            case UPDATE -> "differs:";
-            case DELETE -> "only in " + to + ":";
+            case ACTION_CREATE -> "only in " + from + ":";
+            case ACTION_DELETE -> "only in " + to + ":";
+            default -> "differs:";
         });
         printer.line(Text.count(differences(plan), "difference", "differences") + ", " + plan.unchanged() + " equal");
     }

@@ -2,23 +2,29 @@ package dev.store.cli.configuration;
 
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +35,7 @@ import picocli.CommandLine.Parameters;
         name = "import",
         header = "Import and publish the entries of a directory.",
         description = {
-            "Up to 64 entries that fit into one request are published as one atomic release. A larger"
+            "Up to 256 entries that fit into one request are published as one atomic release. A larger"
                     + " import is split into several releases, and the command reports how many.",
             "Unchanged entries are skipped, and no entry is deleted.",
             "All entries are validated before any is published."
@@ -41,9 +47,6 @@ import picocli.CommandLine.Parameters;
             "  store config import backup -m \"from git\" --author ci"
         })
 final class ConfigImport extends CallCommand {
-    /** Below the request size limit, to leave room for the other fields. */
-    private static final int BATCH_BYTES = 1_200_000;
-
     /** The maximum number of files that a warning lists by name. */
     private static final int NAMED_FILES = 10;
 
@@ -55,6 +58,9 @@ final class ConfigImport extends CallCommand {
 
     @Option(names = "--dry-run", order = 1, description = "Only validate, and show what would change.")
     boolean dryRun;
+
+    @Mixin
+    final ForceOption force = new ForceOption();
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
@@ -72,47 +78,96 @@ final class ConfigImport extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ExportDirectory source = new ExportDirectory(Path.of(directory));
-        List<List<ConfigDraft>> releases = batches(source.read());
+        List<ConfigDraft> drafts = source.read();
         warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
         warnAboutFiles("skipped, because git ignores it", source.ignored(), "a file that git tracks, or a secret");
         warnAboutFiles("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");
-        if (releases.isEmpty()) {
+        if (drafts.isEmpty()) {
             throw new IllegalArgumentException(
                     "directory: " + directory + " has no entries (expected: GROUP/NAME files)");
         }
-        if (releases.size() > 1) {
+        Releases releases = plan(client, drafts);
+        if (releases.writes.size() > 1) {
             context.err()
-                    .println("store: " + releases.size() + " releases, each atomic on its own (expected: at most "
-                            + Limits.CONFIG_RELEASE_ENTRIES + " entries and " + BATCH_BYTES
-                            + " bytes for a single release)");
+                    .println("store: " + releases.writes.size()
+                            + " releases, each atomic on its own, because the entries do not fit into one");
         }
-        List<ConfigOutcome> tried = new ArrayList<>();
-        long revision = 0;
-        for (List<ConfigDraft> drafts : releases) {
-            ConfigPublishResponse response = publish(client, drafts, true);
-            tried.addAll(response.getOutcomesList());
-            drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
-            drafts.forEach(draft -> ContentWarnings.unreadableBySpring(context, draft));
-            if (dryRun) {
-                ContentWarnings.emptied(context, namespace(), drafts, response.getOutcomesList(), true);
-            }
-            revision = response.getHeader().getRevision();
-        }
+        drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
+        drafts.forEach(draft -> ContentWarnings.unreadableBySpring(context, draft));
         if (dryRun) {
-            ConfigText.printOutcomes(this, revision, tried, true);
+            ContentWarnings.emptied(context, namespace(), drafts, releases.outcomes, true);
+            ConfigText.printOutcomes(this, releases.revision, releases.outcomes, true);
         } else if (review.isRequest()) {
-            return review.submit(
-                    this,
-                    client,
-                    releases.stream()
-                            .map(drafts -> ReviewChange.newBuilder()
-                                    .setPublish(request(drafts, false))
-                                    .build())
-                            .toList());
+            review.submit(this, client, releases.writes);
+            releases.plan.ifPresent(PlanExecutor::requireNothingWaits);
         } else {
-            publish(client, releases);
+            publish(client, drafts, releases);
         }
         return ExitCode.OK;
+    }
+
+    /**
+     * The validated writes of an import.
+     *
+     * @param outcomes the expected effect on each entry
+     * @param plan empty for members of an earlier version, whose writes also hold the unchanged entries
+     */
+    private record Releases(
+            List<ReviewChange> writes, List<ConfigOutcome> outcomes, long revision, Optional<ChangePlan> plan) {}
+
+    private Releases plan(BlockingClient client, List<ConfigDraft> drafts) {
+        ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
+                .setAuthor(authorOptions.author(context))
+                .setComment(authorOptions.comment)
+                .setOverrideReason(review.overrideReason())
+                .setForce(force.force)
+                .setAllowUnresolved(true)
+                .build();
+        ConfigSource.Builder source = ConfigSource.newBuilder().setDraftsOnly(true);
+        // As in a publication, a guessed format never replaces that of an existing entry.
+        drafts.forEach(draft -> source.addDrafts(
+                draft.toBuilder().setKeepType(draft.getKeepType() || ConfigTypes.isTextType(draft.getGuessedType()))));
+        // Without --request, an import writes directly, and fails where a rule requires approval.
+        ConfigPlanRequest options = ConfigPlanRequest.newBuilder()
+                .setRequest(review.isRequest())
+                .setOverride(!review.isRequest())
+                .build();
+        return new PlanClient(context, new ConfigNamespace(client, namespace(), ""), source.build(), options, template)
+                .fromServer()
+                .map(this::releases)
+                .orElseGet(() -> forOlderMembers(client, drafts, template));
+    }
+
+    private Releases releases(ChangePlan plan) {
+        ContentWarnings.fromServer(context, plan.warnings());
+        List<ReviewChange> writes = plan.steps().stream()
+                .filter(step -> !step.kind().getWaits())
+                .map(step -> unconditional(step.write()))
+                .toList();
+        return new Releases(writes, plan.outcomes(), plan.revision(), Optional.of(plan));
+    }
+
+    /** An import replaces any version. */
+    private static ReviewChange unconditional(ReviewChange write) {
+        ReviewChange.Builder copy = write.toBuilder();
+        copy.getApplyBuilder().getDraftsBuilderList().forEach(ConfigDraft.Builder::clearExpectedVersion);
+        return copy.build();
+    }
+
+    private Releases forOlderMembers(BlockingClient client, List<ConfigDraft> drafts, ConfigApplyRequest template) {
+        List<ReviewChange> writes = new ArrayList<>();
+        List<ConfigOutcome> outcomes = new ArrayList<>();
+        long revision = 0;
+        for (List<ConfigDraft> batch : OlderMembers.batches(drafts, Limits.CONFIG_RELEASE_ENTRIES)) {
+            ConfigPublishRequest.Builder request = OlderMembers.publish(namespace(), template, batch);
+            writes.add(ReviewChange.newBuilder().setPublish(request).build());
+            ConfigPublishResponse response = client.unary(
+                    ConfigMethods.publish(), request.setDryRun(true).build());
+            ContentWarnings.fromServer(context, response.getWarningsList());
+            outcomes.addAll(response.getOutcomesList());
+            revision = response.getHeader().getRevision();
+        }
+        return new Releases(writes, outcomes, revision, Optional.empty());
     }
 
     private void warnAboutFiles(String what, List<String> files, String expected) {
@@ -127,74 +182,45 @@ final class ConfigImport extends CallCommand {
     }
 
     /** Publishes the releases and reports each one immediately, because the next one may fail. */
-    private void publish(BlockingClient client, List<List<ConfigDraft>> releases) throws IOException {
-        List<ConfigOutcome> done = new ArrayList<>();
-        long revision = 0;
-        for (int i = 0; i < releases.size(); i++) {
-            ConfigPublishResponse response;
-            try {
-                response = publish(client, releases.get(i), false);
-            } catch (StoreException e) {
-                if (i == 0) {
-                    throw e;
-                }
-                throw new LocalFailure(
-                        e.code().name(),
-                        i + " of " + releases.size() + " releases were published before this error: " + e.getMessage(),
-                        "Run the import again to continue. Entries that were already published are skipped.",
-                        ExitCode.UNKNOWN);
-            }
+    private void publish(BlockingClient client, List<ConfigDraft> drafts, Releases releases) throws IOException {
+        List<ConfigOutcome> done = releases.outcomes.stream()
+                .filter(outcome -> releases.plan.isPresent() && !outcome.getChanged())
+                .collect(Collectors.toCollection(ArrayList::new));
+        long revision = releases.revision;
+        for (int i = 0; i < releases.writes.size(); i++) {
+            ConfigApplyResponse response = send(client, releases.writes, i);
             revision = response.getHeader().getRevision();
             done.addAll(response.getOutcomesList());
-            ContentWarnings.emptied(context, namespace(), releases.get(i), response.getOutcomesList(), false);
+            ContentWarnings.emptied(context, namespace(), drafts, response.getOutcomesList(), false);
             if (!json()) {
-                ConfigText.printOutcomes(this, revision, done, false);
-                done.clear();
+                print(revision, done);
             }
         }
-        if (json()) {
-            ConfigText.printOutcomes(this, revision, done, false);
+        if (json() || releases.writes.isEmpty()) {
+            print(revision, done);
         }
     }
 
-    private ConfigPublishResponse publish(BlockingClient client, List<ConfigDraft> drafts, boolean dry)
-            throws IOException {
-        ConfigPublishRequest.Builder request = request(drafts, dry);
-        // Each release has a dry run first, whose warnings are enough.
-        return protection.send(
-                context,
-                keep -> client.unary(
-                        ConfigMethods.publish(),
-                        request.setKeepProtection(keep && !dry).build()),
-                response -> dry ? response.getWarningsList() : List.of());
+    private void print(long revision, List<ConfigOutcome> outcomes) throws IOException {
+        outcomes.sort(Comparator.comparing(outcome -> ConfigText.name(outcome.getKey())));
+        ConfigText.printOutcomes(this, revision, outcomes, false);
+        outcomes.clear();
     }
 
-    private ConfigPublishRequest.Builder request(List<ConfigDraft> drafts, boolean dry) {
-        return ConfigPublishRequest.newBuilder()
-                .setNamespace(namespace())
-                .setOperation(OperationIds.next())
-                .setOverrideReason(review.overrideReason())
-                .addAllDrafts(drafts)
-                .setAuthor(authorOptions.author(context))
-                .setComment(authorOptions.comment)
-                .setDryRun(dry)
-                .setAllowUnknownServices(true);
-    }
-
-    /** Splits drafts into lists that each fit into one request. */
-    static List<List<ConfigDraft>> batches(List<ConfigDraft> drafts) {
-        List<List<ConfigDraft>> batches = new ArrayList<>();
-        @Nullable List<ConfigDraft> open = null;
-        long bytes = 0;
-        for (ConfigDraft draft : drafts) {
-            bytes += draft.getSerializedSize();
-            if (open == null || open.size() == Limits.CONFIG_RELEASE_ENTRIES || bytes > BATCH_BYTES) {
-                open = new ArrayList<>();
-                batches.add(open);
-                bytes = draft.getSerializedSize();
+    private ConfigApplyResponse send(BlockingClient client, List<ReviewChange> writes, int index) throws IOException {
+        try {
+            // The warnings of the validation are enough.
+            return protection.send(
+                    context, keep -> PlanExecutor.send(client, writes.get(index), keep), response -> List.of());
+        } catch (StoreException e) {
+            if (index == 0) {
+                throw e;
             }
-            open.add(draft);
+            throw new LocalFailure(
+                    e.code().name(),
+                    index + " of " + writes.size() + " releases were published before this error: " + e.getMessage(),
+                    "Run the import again to continue. Entries that were already published are skipped.",
+                    ExitCode.UNKNOWN);
         }
-        return batches;
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.cli.configuration;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
@@ -14,7 +15,9 @@ import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.layouts.FileTree;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A namespace of some cluster, as the source or the target of a plan.
@@ -35,13 +38,24 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                 argument);
     }
 
+    /** Entries and schemas by name. */
+    record Stored(Map<String, ConfigEntry> entries, Map<String, ConfigSchema> schemas) {}
+
+    ConfigSet read(Set<String> groups, boolean withContent) {
+        Stored stored = stored(groups, withContent);
+        ConfigSet set = new ConfigSet();
+        stored.entries.forEach((key, entry) -> set.entries.put(key, ConfigSet.Entry.of(entry)));
+        set.schemas.putAll(stored.schemas);
+        return set;
+    }
+
     /**
      * Reads entries and schemas. The content of secrets is not read.
      *
      * @param groups empty for all
      */
-    ConfigSet read(Set<String> groups, boolean withContent) {
-        ConfigSet set = new ConfigSet();
+    Stored stored(Set<String> groups, boolean withContent) {
+        Stored set = new Stored(new TreeMap<>(), new TreeMap<>());
         long revision = 0;
         long bytes = 0;
         for (String group : groups.isEmpty() ? Set.of("") : groups) {
@@ -65,11 +79,11 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                     boolean incomplete = withContent && entry.getContent().size() != entry.getSizeBytes();
                     set.entries.put(
                             ConfigText.name(entry.getKey()),
-                            ConfigSet.Entry.of(incomplete ? get(entry.getKey(), entry.getVersion()) : entry));
+                            incomplete ? get(entry.getKey(), entry.getVersion()) : entry);
                     request.setAfter(entry.getKey());
                 }
             } while (page.getMore());
-            schemas(group).forEach(schema -> set.schemas.put(ConfigSet.name(schema), schema));
+            schemas(group).forEach(schema -> set.schemas.put(PlanSource.name(schema), schema));
         }
         return set;
     }
@@ -94,7 +108,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                         : ConfigSet.Entry.of(get(masked.draft().getKey(), masked.version())));
     }
 
-    private ConfigEntry get(ConfigKey key, long version) {
+    ConfigEntry get(ConfigKey key, long version) {
         return client.unary(
                         ConfigMethods.get(),
                         ConfigGetRequest.newBuilder()

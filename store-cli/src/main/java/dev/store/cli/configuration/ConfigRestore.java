@@ -1,8 +1,13 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.plan.PlanSource;
+import dev.store.api.plan.PlanSteps;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSource;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
@@ -15,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -47,6 +51,9 @@ public final class ConfigRestore implements RestorePlan {
         boolean allSecrets;
 
         @Mixin
+        final ForceOption force = new ForceOption();
+
+        @Mixin
         final ReviewOptions review = new ReviewOptions();
 
         public List<String> groups() {
@@ -76,7 +83,7 @@ public final class ConfigRestore implements RestorePlan {
                 throw new IllegalArgumentException("--all-secrets: no entries are selected (expected: --group too)");
             }
             for (String secret : secrets) {
-                if (!selected || !(groups.isEmpty() || groups.contains(ConfigSet.group(secret)))) {
+                if (!selected || !(groups.isEmpty() || groups.contains(PlanSource.group(secret)))) {
                     throw new IllegalArgumentException(
                             "--secret: " + secret + " (expected: an entry of a selected group)");
                 }
@@ -104,7 +111,7 @@ public final class ConfigRestore implements RestorePlan {
         private ConfigSelection selection() {
             ConfigSelection selection = new ConfigSelection();
             selection.groups = groups;
-            selection.secrets = secrets;
+            selection.secrets = new ArrayList<>(secrets);
             return selection;
         }
     }
@@ -112,9 +119,9 @@ public final class ConfigRestore implements RestorePlan {
     private final CallCommand command;
     private final ConfigNamespace target;
     private final Set<String> groups;
+    private final ConfigSet wanted;
+    private final PlanClient planner;
     private final ChangePlan plan;
-    private final PlanRequests requests;
-    private final PlanWrites writes;
     private final List<String> leftOut = new ArrayList<>();
 
     /** @param exported the directory with the files of the server's {@code NamespaceExport} */
@@ -130,42 +137,56 @@ public final class ConfigRestore implements RestorePlan {
         this.command = command;
         this.target = new ConfigNamespace(client, command.namespace(), "the cluster");
         this.groups = Set.copyOf(options.groups);
-        ConfigSet wanted = read(exported);
+        this.wanted = read(exported);
         ConfigSet present = target.read(groups, false);
-        options.selection().requireFound(wanted, present);
-        Set<String> secrets = new TreeSet<>(options.secrets);
+        ConfigSelection selection = options.selection();
         for (String secret : secretNames(wanted, present)) {
             if (options.allSecrets) {
-                secrets.add(secret);
-            } else if (!secrets.contains(secret)
+                selection.secrets.add(secret);
+            } else if (!options.secrets.contains(secret)
                     && mayDiffer(wanted.entries.get(secret), present.entries.get(secret), prune)) {
                 leftOut.add("secret " + secret + ": pass --all-secrets, or name it with --secret");
             }
         }
-        PlanCommand.revealSecrets(List.copyOf(secrets), wanted, target, present);
-        this.plan = new ChangePlan(wanted, present, secrets, prune);
-        ContentWarnings.fromServer(
-                command.context,
-                plan.kept.keySet().stream()
-                        .filter(name -> name.startsWith("schema "))
-                        .map(
-                                name -> name
-                                        + " is newer than the backup, and applies to the restored entries unless you delete it or pass --prune")
-                        .toList());
-        this.requests = new PlanRequests(command.context, target, options.review);
-        long requested = requests.count(plan);
-        if (requested > 0 && !options.isRequest()) {
-            leftOut.add(requested
+        ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
+                .setAuthor(new ChangeAuthorOptions().author(command.context))
+                .setComment(comment)
+                .setOverrideReason(options.review.overrideReason())
+                .setForce(options.force.force)
+                .setAllowUnresolved(true)
+                .build();
+        ConfigSource source = selection
+                .source(wanted)
+                .addAllScope(wanted.groups())
+                .addAllScope(present.groups())
+                .build();
+        this.planner = new PlanClient(
+                command.context, target, source, PlanClient.options(options.review, dryRun, prune), template);
+        this.plan = planner.plan();
+        new PlanPrinter(command.context, wanted, plan).warn(target.name());
+        plan.items().forEach(item -> inspect(item, selection.secrets));
+        if (plan.steps().stream().anyMatch(step -> step.kind().getWaits())) {
+            leftOut.add("changes that depend on a request: restore again after its approval");
+        }
+        if (plan.forApproval() > 0 && !options.isRequest()) {
+            leftOut.add(plan.forApproval()
                     + " of the configuration's changes: they take effect only when their request is approved");
         }
-        this.writes = new PlanWrites(
-                plan,
-                PlanCommand.validate(command.context, target, plan, dryRun),
-                target.name(),
-                new ChangeAuthorOptions().author(command.context),
-                comment,
-                options.review.overrideReason());
-        ContentWarnings.fromServer(command.context, plan.missingSecrets());
+    }
+
+    /** Reports what keeps an item from being as it was in the backup. */
+    private void inspect(ConfigPlanItem item, List<String> secrets) {
+        String name = PlanPrinter.name(item);
+        ConfigSet.Entry entry = wanted.entries.get(name);
+        if (item.getSchema() && !PlanSteps.isChange(item)) {
+            ContentWarnings.fromServer(
+                    command.context,
+                    List.of(name + " is newer than the backup, and applies to the restored entries unless you delete it"
+                            + " or pass --prune"));
+        } else if (entry != null && !entry.isSecret() && item.getDraft().getSecret() && !secrets.contains(name)) {
+            leftOut.add(
+                    "the plain state of " + name + ": it has become a secret since the backup, and is restored as one");
+        }
     }
 
     private static List<String> secretNames(ConfigSet wanted, ConfigSet present) {
@@ -194,14 +215,14 @@ public final class ConfigRestore implements RestorePlan {
             set.entries.put(ConfigText.name(entry.getKey()), ConfigSet.Entry.of(entry));
         }
         for (ConfigSchema schema : ExportedMessages.read(exported.resolve("schemas"), ConfigSchema.parser())) {
-            set.schemas.put(ConfigSet.name(schema), schema);
+            set.schemas.put(PlanSource.name(schema), schema);
         }
         return set;
     }
 
     @Override
     public boolean hasSource() {
-        return !plan.source.groups().isEmpty() && plan.source.groups().containsAll(groups);
+        return !wanted.groups().isEmpty() && wanted.groups().containsAll(groups);
     }
 
     @Override
@@ -216,21 +237,19 @@ public final class ConfigRestore implements RestorePlan {
 
     @Override
     public void show(Json document) throws IOException {
-        PlanPrinter printer = new PlanPrinter(command.context, target, plan);
+        PlanPrinter printer = new PlanPrinter(command.context, wanted, plan);
         if (command.json()) {
             printer.fields(document.object("configuration")).endObject();
             return;
         }
         printer.print(PlanPrinter::verb);
-        long requested = requests.count(plan);
-        printer.line("configuration: " + PlanCommand.counts(plan)
-                + (requested == 0 ? "" : "; " + requested + " for approval"));
+        printer.line("configuration: " + plan.counts());
     }
 
     @Override
     public void write(Json document) throws IOException {
-        PlanExecutor executor = new PlanExecutor(command.context, target, plan, writes, requests);
-        executor.requireCurrent(target.read(groups, false));
+        PlanExecutor.requireCurrent(planner, plan);
+        PlanExecutor executor = new PlanExecutor(command.context, target, plan);
         executor.execute();
         if (command.json()) {
             executor.fields(document.object("configuration_written"));

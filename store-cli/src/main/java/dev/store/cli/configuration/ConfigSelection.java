@@ -1,7 +1,7 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.error.ExitCode;
-import dev.store.cli.error.LocalFailure;
+import dev.store.api.plan.PlanSource;
+import dev.store.api.v1.ConfigSource;
 import dev.store.cli.layouts.Placement;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class ConfigSelection {
     /** Whether an entry or a schema is selected. */
     boolean includes(String name) {
         return isEverything()
-                || groups.contains(ConfigSet.group(name))
+                || groups.contains(PlanSource.group(name))
                 || entries.contains(name)
                 || secrets.contains(name);
     }
@@ -45,22 +45,14 @@ final class ConfigSelection {
         return isEverything() ? Set.of() : all;
     }
 
-    /** Fails if an option names something that neither side has, which is most likely a typing error. */
-    void requireFound(ConfigSet source, ConfigSet target) {
-        for (String name : named()) {
-            if (!source.entries.containsKey(name) && !target.entries.containsKey(name)) {
-                throw notFound("entry: " + name);
-            }
-        }
-        for (String group : groups) {
-            if (!source.groups().contains(group) && !target.groups().contains(group)) {
-                throw notFound("group: " + group);
-            }
-        }
-    }
-
-    private static LocalFailure notFound(String what) {
-        return new LocalFailure("CONFIG_NOT_FOUND", what + " is in neither the source nor the target", "", ExitCode.NO);
+    /** Returns the selected part of a set as the source of a plan, and removes the rest from the set. */
+    ConfigSource.Builder source(ConfigSet set) {
+        var unused = groupsToRead();
+        return set.retain(this::includes)
+                .toSource()
+                .addAllSelectedGroups(groups)
+                .addAllSelectedEntries(entries.stream().map(ConfigText::key).toList())
+                .addAllNamedSecrets(secrets.stream().map(ConfigText::key).toList());
     }
 
     private List<String> named() {

@@ -1,11 +1,11 @@
 package dev.store.cli.configuration;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.format.ConfigTypes;
-import dev.store.api.internal.Sha256;
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSource;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,33 +14,24 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The entries and schemas of a directory, an archive or a namespace. {@code apply}, {@code compare} and {@code promote}
- * all compare two such sets.
- */
+/** The entries and schemas of a directory, an archive or a namespace, as the source of a plan. */
 final class ConfigSet {
     /**
      * One entry.
      *
-     * @param draft its {@code keep} fields mark the metadata that a directory does not state; an entry of a target has no content
-     * @param checksum the SHA-256 of the content; empty if the content is unknown
+     * @param draft its {@code keep} fields mark the metadata that a directory does not state
+     * @param isKnown whether the draft has the content
      * @param version 0 in a directory
      * @param publishedAtMs when that version was published
      * @param file the files that it comes from; empty in a namespace
      */
-    record Entry(ConfigDraft draft, ByteString checksum, long version, long publishedAtMs, String file) {
+    record Entry(ConfigDraft draft, boolean isKnown, long version, long publishedAtMs, String file) {
         static Entry of(ConfigDraft draft, String file) {
-            return new Entry(
-                    draft,
-                    ByteString.copyFrom(
-                            Sha256.newDigest().digest(draft.getContent().toByteArray())),
-                    0,
-                    0,
-                    file);
+            return new Entry(draft, true, 0, 0, file);
         }
 
         static Entry withoutContent(ConfigDraft draft) {
-            return new Entry(draft, ByteString.EMPTY, 0, 0, "");
+            return new Entry(draft, false, 0, 0, "");
         }
 
         static Entry of(ConfigEntry stored) {
@@ -53,11 +44,8 @@ final class ConfigSet {
                     .setDescription(stored.getDescription())
                     .setSecret(stored.getSecret())
                     .build();
-            return new Entry(draft, stored.getChecksum(), stored.getVersion(), stored.getPublishedAtMs(), "");
-        }
-
-        boolean isKnown() {
-            return !checksum.isEmpty();
+            return new Entry(
+                    draft, !stored.getChecksum().isEmpty(), stored.getVersion(), stored.getPublishedAtMs(), "");
         }
 
         boolean isSecret() {
@@ -71,19 +59,23 @@ final class ConfigSet {
     /** By GROUP/NAME, or by GROUP/ for the schema of a group. */
     final NavigableMap<String, ConfigSchema> schemas = new TreeMap<>();
 
-    static String name(ConfigSchema schema) {
-        return schema.getGroup() + "/" + schema.getName();
-    }
-
     /** Returns the groups that have an entry or a schema. */
     Set<String> groups() {
         return Stream.concat(entries.keySet().stream(), schemas.keySet().stream())
-                .map(ConfigSet::group)
+                .map(PlanSource::group)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    static String group(String name) {
-        return name.substring(0, name.indexOf('/'));
+    ConfigSource.Builder toSource() {
+        ConfigSource.Builder source = ConfigSource.newBuilder().addAllSchemas(schemas.values());
+        for (Entry entry : entries.values()) {
+            if (entry.isKnown) {
+                source.addDrafts(entry.draft);
+            } else {
+                source.addWithheld(entry.draft);
+            }
+        }
+        return source;
     }
 
     /** Removes the entries and schemas whose names are not selected. */

@@ -1,10 +1,13 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.command.Context;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +30,12 @@ final class ContentWarnings {
     /** Warns about each draft without values that replaced an earlier version, or would do so in a dry run. */
     static void emptied(
             Context context, String namespace, List<ConfigDraft> drafts, List<ConfigOutcome> outcomes, boolean dryRun) {
+        Map<ConfigKey, ConfigDraft> byKey = new HashMap<>();
+        drafts.forEach(draft -> byKey.put(draft.getKey(), draft));
         for (ConfigOutcome outcome : outcomes) {
-            boolean emptied = outcome.getChanged()
-                    && outcome.getPreviousVersion() > 0
-                    && drafts.stream().anyMatch(draft -> draft.getKey().equals(outcome.getKey()) && isEmpty(draft));
+            ConfigDraft draft = byKey.get(outcome.getKey());
+            boolean emptied =
+                    outcome.getChanged() && outcome.getPreviousVersion() > 0 && draft != null && isEmpty(draft);
             if (emptied) {
                 String entry = ConfigText.name(outcome.getKey());
                 String consequence = dryRun

@@ -3,6 +3,7 @@ package dev.store.cli.configuration;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigSchema;
@@ -202,7 +203,7 @@ final class DirectoryReader {
             return;
         }
         if (!tree.admit(path, false)) {
-            ignoredSchemas.put(ConfigSet.name(schema), path);
+            ignoredSchemas.put(PlanSource.name(schema), path);
             return;
         }
         ByteString content = tree.text(path, Limits.CONFIG_SCHEMA_BYTES);
@@ -210,10 +211,10 @@ final class DirectoryReader {
             throw FileTree.invalid(path, "empty (expected: a JSON Schema)");
         }
         if (set.schemas.put(
-                        ConfigSet.name(schema),
+                        PlanSource.name(schema),
                         schema.toBuilder().setSchema(content).build())
                 != null) {
-            throw FileTree.invalid(path, "a second schema of " + ConfigSet.name(schema) + " (expected: one)");
+            throw FileTree.invalid(path, "a second schema of " + PlanSource.name(schema) + " (expected: one)");
         }
     }
 

@@ -3,6 +3,9 @@ package dev.store.cli.configuration;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigSource;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -17,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The steps that {@code apply} and {@code promote} share: plan, validate, show, confirm and write. */
+/** The steps that {@code apply} and {@code promote} share: have the cluster plan, then show, confirm and write. */
 abstract class PlanCommand extends CallCommand {
-    /** Up to this many groups are read one by one, which needs no permission on the rest of the namespace. */
-    private static final int SEPARATE_GROUPS = 100;
+    /** The characters that a change request's comment needs for the mark of {@link OlderMembers}. */
+    private static final int MARK_CHARACTERS = 34;
 
     @Mixin
     final ConfigSelection selection = new ConfigSelection();
@@ -50,6 +53,9 @@ abstract class PlanCommand extends CallCommand {
             description = "Fail unless the plan is still the one that a dry run showed with this id.")
     @Nullable
     String expectedPlan;
+
+    @Mixin
+    final ForceOption force = new ForceOption();
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
@@ -90,23 +96,21 @@ abstract class PlanCommand extends CallCommand {
 
     private int planAndWrite(Source source, ConfigNamespace target) throws IOException {
         PlanPrinter.printSkipped(context, source.skipped);
-        String comment = comment(source.origin);
-        Set<String> groups = groupsToRead(source);
-        ChangePlan plan = plan(source, target, groups);
-        PlanRequests requests = new PlanRequests(context, target, review);
-        Set<String> schemasToForce = validate(context, target, plan, dryRun);
-        if (expectedPlan != null && !expectedPlan.equals(plan.id(target.name())) && !plan.isEmpty()) {
+        PlanClient client = client(source, target);
+        ChangePlan plan = plan(source, client);
+        PlanPrinter printer = new PlanPrinter(context, source.set, plan);
+        printer.warn(target.name());
+        if (expectedPlan != null && !expectedPlan.equals(plan.id()) && !plan.isEmpty()) {
             throw new LocalFailure(
                     ErrorCode.VERSION_CONFLICT.name(),
                     "the source or the target has changed since plan " + expectedPlan + " was made",
                     "Nothing was changed. Review the new plan with --dry-run.",
                     ExitCode.CONFLICT);
         }
-        PlanPrinter printer = new PlanPrinter(context, target, plan);
         Json document = new Json().object();
         if (json()) {
             printer.fields(document)
-                    .field("plan", plan.id(target.name()))
+                    .field("plan", plan.id())
                     .field("dry_run", dryRun)
                     .object("skipped");
             source.skipped.forEach(document::field);
@@ -114,122 +118,97 @@ abstract class PlanCommand extends CallCommand {
         } else {
             printer.line("from " + source.title + " to " + target.title());
             printer.print(PlanPrinter::verb);
-            long requested = requests.count(plan);
-            printer.line(summary(plan, target) + (requested == 0 ? "" : "; " + requested + " for approval"));
+            printer.line(
+                    plan.isEmpty()
+                            ? "nothing to change, " + plan.unchanged() + " unchanged"
+                            : "plan " + plan.id() + ": " + plan.counts());
             context.out().flush();
         }
         if (!dryRun && !plan.isEmpty()) {
-            ProtectionPrompt.confirmPlan(this, yes, target.title());
-            PlanWrites writes = new PlanWrites(
-                    plan,
-                    schemasToForce,
-                    target.name(),
-                    authorOptions.author(context),
-                    comment,
-                    review.overrideReason());
-            PlanExecutor executor = new PlanExecutor(context, target, plan, writes, requests);
-            executor.requireCurrent(target.read(groups, false));
-            executor.execute();
-            if (json()) {
-                executor.fields(document);
-            } else {
-                executor.print();
-            }
+            write(client, plan, document);
         }
         if (json()) {
             context.println(document.endObject().take());
         }
-        return dryRun && !plan.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
-    }
-
-    private Set<String> groupsToRead(Source source) {
-        Set<String> selected = selection.groupsToRead();
-        if (!selected.isEmpty()) {
-            return selected;
+        if (dryRun) {
+            return plan.isEmpty() ? ExitCode.OK : ExitCode.DIFFERENT;
         }
-        Set<String> present = source.set.groups();
-        selection.secrets.forEach(name -> present.add(ConfigSet.group(name)));
-        return prune || present.size() > SEPARATE_GROUPS ? source.groups : present;
+        PlanExecutor.requireNothingWaits(plan);
+        return ExitCode.OK;
     }
 
-    private ChangePlan plan(Source source, ConfigNamespace target, Set<String> groups) {
-        ConfigSet wanted = source.set.retain(selection::includes);
-        if (wanted.entries.isEmpty() && (prune || wanted.schemas.isEmpty())) {
+    private PlanClient client(Source source, ConfigNamespace target) {
+        ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
+                .setAuthor(authorOptions.author(context))
+                .setComment(comment(source.origin))
+                .setOverrideReason(review.overrideReason())
+                .setForce(force.force)
+                .build();
+        ConfigSource wanted =
+                selection.source(source.set).addAllScope(source.groups).build();
+        if (source.set.entries.isEmpty() && (prune || source.set.schemas.isEmpty())) {
             throw new IllegalArgumentException(
                     "source: " + source.title
                             + " has no selected entries (expected: at least one; to delete entries, use `store config delete`)");
         }
-        ConfigSet present = target.read(groups, false)
-                .retain(name -> selection.includes(name)
-                        && (source.groups.isEmpty() || source.groups.contains(ConfigSet.group(name))));
-        selection.requireFound(wanted, present);
-        revealSecrets(selection.secrets, wanted, target, present);
-        ChangePlan plan = new ChangePlan(wanted, present, selection.secrets, prune);
-        if (plan.count(ChangePlan.Action.DELETE) > 0 && !source.unknown.isEmpty()) {
+        return new PlanClient(context, target, wanted, PlanClient.options(review, dryRun, prune), template);
+    }
+
+    /** A misread source is the likelier cause of an invalid plan that deletes something, so that error comes first. */
+    private ChangePlan plan(Source source, PlanClient client) {
+        ChangePlan plan;
+        try {
+            plan = client.plan();
+        } catch (StoreException e) {
+            if (prune && e.code() == ErrorCode.PLACEHOLDER_UNRESOLVED) {
+                checkSource(
+                        source,
+                        PlanClient.comparing(context, client.target(), client.source())
+                                .plan());
+            }
+            throw e;
+        }
+        checkSource(source, plan);
+        return plan;
+    }
+
+    private void checkSource(Source source, ChangePlan plan) {
+        if (plan.count(ConfigPlanItem.Action.ACTION_DELETE) == 0) {
+            return;
+        }
+        if (!source.unknown.isEmpty()) {
             throw FileTree.invalid(
                     source.unknown.get(0),
                     "was skipped, so --prune could delete its entries (expected: a file in its place, or no --prune)");
         }
-        if (plan.count(ChangePlan.Action.DELETE) > 0) {
-            checkDeletions(plan);
-        }
-        ContentWarnings.fromServer(context, plan.missingSecrets());
-        return plan;
-    }
-
-    /** Reads the target's content of the named secrets, so that they can be compared. */
-    static void revealSecrets(List<String> secrets, ConfigSet wanted, ConfigNamespace target, ConfigSet present) {
-        for (String secret : secrets) {
-            try {
-                if (wanted.entries.containsKey(secret)) {
-                    target.reveal(present, secret);
-                }
-            } catch (StoreException e) {
-                // A caller who may write a secret but not read it replaces it without a comparison.
-                if (e.code() != ErrorCode.PERMISSION_DENIED) {
-                    throw e;
-                }
-            }
-        }
+        checkDeletions(source.set, plan);
     }
 
     /** Fails if a plan that deletes something may rest on a misread source. */
-    void checkDeletions(ChangePlan plan) {}
+    void checkDeletions(ConfigSet source, ChangePlan plan) {}
 
-    static Set<String> validate(Context context, ConfigNamespace target, ChangePlan plan, boolean dryRun) {
-        try {
-            return new PlanValidator(context, target, plan).validate();
-        } catch (StoreException e) {
-            if (!dryRun || e.code() != ErrorCode.PERMISSION_DENIED) {
-                throw e;
-            }
-            // A job that only detects drift should need no permission to write.
-            ContentWarnings.fromServer(context, List.of("the plan was not validated: " + e.getMessage()));
-            return Set.of();
+    private void write(PlanClient client, ChangePlan plan, Json document) throws IOException {
+        ProtectionPrompt.confirmPlan(this, yes, client.target().title());
+        if (!yes) {
+            PlanExecutor.requireCurrent(client, plan);
+        }
+        PlanExecutor executor = new PlanExecutor(context, client.target(), plan);
+        executor.execute();
+        if (json()) {
+            executor.fields(document);
+        } else {
+            executor.print();
         }
     }
 
     private String comment(String origin) {
         String given = authorOptions.comment;
         String comment = given.isEmpty() || origin.isEmpty() ? given + origin : given + " (" + origin + ")";
-        int limit = Limits.CONFIG_TEXT_CHARACTERS - PlanRequests.MARK_CHARACTERS;
+        int limit = Limits.CONFIG_TEXT_CHARACTERS - MARK_CHARACTERS;
         if (comment.length() > limit) {
             throw new IllegalArgumentException("--comment: " + given.length() + " characters (expected: at most "
                     + (limit - comment.length() + given.length()) + ")");
         }
         return comment;
-    }
-
-    private static String summary(ChangePlan plan, ConfigNamespace target) {
-        if (plan.isEmpty()) {
-            return "nothing to change, " + plan.unchanged() + " unchanged";
-        }
-        return "plan " + plan.id(target.name()) + ": " + counts(plan);
-    }
-
-    static String counts(ChangePlan plan) {
-        return plan.count(ChangePlan.Action.CREATE) + " to create, "
-                + plan.count(ChangePlan.Action.UPDATE) + " to update, " + plan.count(ChangePlan.Action.DELETE)
-                + " to delete, " + plan.unchanged() + " unchanged";
     }
 }

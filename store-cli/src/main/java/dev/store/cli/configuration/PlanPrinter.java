@@ -1,12 +1,12 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.cli.command.Context;
 import dev.store.cli.print.Json;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,34 +14,28 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Prints a plan as text or JSON. It never prints the content of an entry that is a secret on either side. */
-final class PlanPrinter {
-    private final Context context;
-    private final ConfigNamespace target;
-    private final ChangePlan plan;
-
-    PlanPrinter(Context context, ConfigNamespace target, ChangePlan plan) {
-        this.context = context;
-        this.target = target;
-        this.plan = plan;
-    }
-
+record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
     /** Prints the changes, each after the word that the command uses for its action. */
-    void print(Function<ChangePlan.Action, String> word) throws IOException {
-        for (ChangePlan.Change change : plan.changes.values()) {
-            boolean moved = !change.file().isEmpty() && !change.file().equals(change.name());
-            line(word.apply(change.action()) + " " + change.name() + (moved ? " from " + change.file() : ""));
-            for (String detail : details(change)) {
+    void print(Function<Action, String> word) throws IOException {
+        for (ConfigPlanItem item : plan.changes().toList()) {
+            boolean moved = !file(item).isEmpty() && !file(item).equals(name(item));
+            line(word.apply(item.getAction()) + " " + name(item) + (moved ? " from " + file(item) : ""));
+            for (String detail : item.getDetailsList()) {
                 line("  " + detail);
             }
-            ConfigText.printDiff(context, diff(change));
+            ConfigText.printDiff(context, diff(item));
         }
-        for (Map.Entry<String, ChangePlan.SchemaChange> change : plan.schemas.entrySet()) {
-            line(word.apply(change.getValue().action()) + " schema " + change.getKey());
-            ConfigText.printDiff(context, diff(change.getValue()));
+        for (ConfigPlanItem item : plan.ignored()) {
+            line("ignored " + name(item) + ": " + item.getReason());
         }
-        for (Map.Entry<String, String> kept : plan.kept.entrySet()) {
-            line("ignored " + kept.getKey() + ": " + kept.getValue());
-        }
+    }
+
+    /** Prints the cluster's warnings, and those about entries that lose all their values. */
+    void warn(String namespace) {
+        ContentWarnings.fromServer(context, plan.warnings());
+        List<ConfigDraft> drafts =
+                source.entries.values().stream().map(ConfigSet.Entry::draft).toList();
+        ContentWarnings.emptied(context, namespace, drafts, plan.outcomes(), true);
     }
 
     /** Names every skipped file on standard error. */
@@ -57,99 +51,53 @@ final class PlanPrinter {
     /** Writes the changes into the current JSON object. */
     Json fields(Json json) {
         json.array("entries");
-        for (ChangePlan.Change change : plan.changes.values()) {
-            ConfigText.key(json.object(), change.draft().getKey())
-                    .field("action", verb(change.action()))
-                    .field("previous_version", change.draft().getExpectedVersion())
-                    .field("secret", change.draft().getSecret())
-                    .field("file", change.file())
-                    .field("diff", diff(change))
+        plan.changes().filter(item -> !item.getSchema()).forEach(item -> {
+            ConfigText.key(json.object(), item.getKey())
+                    .field("action", verb(item.getAction()))
+                    .field("previous_version", item.getExpected())
+                    .field("secret", item.getDraft().getSecret())
+                    .field("file", file(item))
+                    .field("diff", diff(item))
                     .array("details");
-            details(change).forEach(json::element);
+            item.getDetailsList().forEach(json::element);
             json.endArray().endObject();
-        }
+        });
         json.endArray().array("schemas");
-        for (ChangePlan.SchemaChange change : plan.schemas.values()) {
-            json.object()
-                    .field("group", change.schema().getGroup())
-                    .field("name", change.schema().getName())
-                    .field("action", verb(change.action()))
-                    .field("diff", diff(change))
-                    .endObject();
-        }
+        plan.changes().filter(ConfigPlanItem::getSchema).forEach(item -> ConfigText.key(json.object(), item.getKey())
+                .field("action", verb(item.getAction()))
+                .field("diff", item.getDiff())
+                .endObject());
         json.endArray().object("ignored");
-        plan.kept.forEach(json::field);
+        plan.ignored().forEach(item -> json.field(name(item), item.getReason()));
         return json.endObject().field("unchanged", plan.unchanged());
     }
 
-    static String verb(ChangePlan.Action action) {
-        return action.name().toLowerCase(Locale.ROOT);
+    static String verb(Action action) {
+        return action.name().substring("ACTION_".length()).toLowerCase(Locale.ROOT);
     }
 
-    private static List<String> details(ChangePlan.Change change) {
-        List<String> details = new ArrayList<>();
-        ConfigDraft next = change.draft();
-        ConfigSet.Entry before = change.before();
-        Map<String, String> old = before == null ? Map.of() : metadata(before.draft());
-        metadata(next).forEach((field, value) -> {
-            String was = old.get(field);
-            if (was == null ? !value.equals("\"\"") : !was.equals(value)) {
-                details.add(field + ": " + (was == null ? "" : was + " -> ") + value);
-            }
-        });
-        if (next.getSecret() && before != null && !before.isSecret()) {
-            details.add("becomes a secret, which deletes its earlier versions");
-        } else if (next.getSecret()) {
-            details.add("a secret; its content is not shown");
-        }
-        return details;
+    static String name(ConfigPlanItem item) {
+        return (item.getSchema() ? "schema " : "") + PlanSource.name(item.getKey());
     }
 
-    private static Map<String, String> metadata(ConfigDraft draft) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put(
-                "type",
-                ConfigText.type(
-                        draft.getType() == ConfigType.CONFIG_TYPE_TEXT ? draft.getGuessedType() : draft.getType()));
-        fields.put("labels", '"' + ConfigText.labels(draft.getLabelsMap()) + '"');
-        fields.put("description", '"' + draft.getDescription() + '"');
-        return fields;
+    private String file(ConfigPlanItem item) {
+        ConfigSet.Entry entry = source.entries.get(name(item));
+        return entry == null ? "" : entry.file();
     }
 
-    private String diff(ChangePlan.Change change) {
-        ConfigDraft draft = change.draft();
-        if (draft.getSecret() || !change.contentDiffers()) {
-            return "";
+    /** The cluster does not send the content of a new entry back. */
+    private String diff(ConfigPlanItem item) {
+        ConfigSet.Entry entry = source.entries.get(name(item));
+        if (entry == null
+                || item.getAction() != Action.ACTION_CREATE
+                || item.getDraft().getSecret()) {
+            return item.getSchema() ? item.getDiff() : item.getDiff().replaceFirst("^--- .*\n\\+\\+\\+ .*\n", "");
         }
-        if (change.before() == null) {
-            return marked("+", draft.getContent().toStringUtf8().lines().toList());
-        }
-        String unified = plan.diffs.get(change.name());
-        if (unified == null || !unified.startsWith("--- ")) {
-            unified = target.diff(draft.getKey(), draft.getExpectedVersion(), draft.getContent());
-        }
-        return unified.replaceFirst("^--- .*\n\\+\\+\\+ .*\n", "");
-    }
-
-    /** The cluster compares only entries. Of a schema, this shows the lines from the first to the last that differs. */
-    private static String diff(ChangePlan.SchemaChange change) {
-        List<String> old = change.before().getSchema().toStringUtf8().lines().toList();
-        List<String> next = change.schema().getSchema().toStringUtf8().lines().toList();
-        int common = Math.min(old.size(), next.size());
-        int head = 0;
-        while (head < common && old.get(head).equals(next.get(head))) {
-            head++;
-        }
-        int tail = 0;
-        while (head + tail < common && old.get(old.size() - 1 - tail).equals(next.get(next.size() - 1 - tail))) {
-            tail++;
-        }
-        return marked(" ", old.subList(Math.max(0, head - 3), head))
-                + marked("-", old.subList(head, old.size() - tail))
-                + marked("+", next.subList(head, next.size() - tail));
-    }
-
-    private static String marked(String sign, List<String> lines) {
-        return lines.stream().map(line -> sign + line + "\n").collect(Collectors.joining());
+        return entry.draft()
+                .getContent()
+                .toStringUtf8()
+                .lines()
+                .map(line -> "+" + line + "\n")
+                .collect(Collectors.joining());
     }
 }

@@ -26,7 +26,8 @@ final class RequestText {
     static String change(ChangeRequest request) {
         String named = request.getTargetsList().stream()
                 .limit(NAMED_TARGETS)
-                .map(target -> new ConfigTarget(target.getGroup(), target.getName()).toString())
+                .map(target ->
+                        (target.getSchema() ? "schema " : "") + new ConfigTarget(target.getGroup(), target.getName()))
                 .collect(Collectors.joining(", "));
         int more = request.getTargetsCount() - NAMED_TARGETS;
         return request.getKind().replace('_', ' ') + " " + named + (more > 0 ? " and " + more + " more" : "");
@@ -48,6 +49,7 @@ final class RequestText {
                     .field("group", target.getGroup())
                     .field("name", target.getName())
                     .field("base_version", target.getBaseVersion())
+                    .field("schema", target.getSchema() || request.getKind().endsWith("_schema"))
                     .endObject();
         }
         return json.endArray()

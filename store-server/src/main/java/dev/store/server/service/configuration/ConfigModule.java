@@ -18,6 +18,7 @@ import dev.store.server.core.records.Records;
 import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
+import dev.store.server.service.configuration.plan.PlanService;
 import dev.store.server.service.configuration.publish.AutoAbort;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.DraftFormats;
@@ -65,6 +66,7 @@ public final class ConfigModule implements ServerModule {
     private @Nullable Topic<ConfigSubscribeRequest> topic;
     private @Nullable AutoAbort autoAbort;
     private @Nullable RetentionJob retention;
+    private @Nullable PlanService plans;
 
     /**
      * @param rules extra validation for the content of particular groups
@@ -119,6 +121,7 @@ public final class ConfigModule implements ServerModule {
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.IMPORT),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
+                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS),
                 secrets,
                 references);
         autoAbort = new AutoAbort(context);
@@ -173,7 +176,8 @@ public final class ConfigModule implements ServerModule {
                         rolloutStatus,
                         subscribers,
                         manager,
-                        serverContext.threads().watches()));
+                        serverContext.threads().watches(),
+                        openPlans(serverContext, context)));
         ports.grpc().addInternal(rolloutStatus);
         ports.grpc()
                 .add(new ReviewService(
@@ -185,6 +189,13 @@ public final class ConfigModule implements ServerModule {
                 ConfigPermissions.SUBSCRIBE,
                 (caller, request, stream) ->
                         new ConfigDelivery(subscribers, caller, request.getStart(), stream, () -> {}));
+    }
+
+    private PlanService openPlans(ServerContext serverContext, ConfigContext context) {
+        PlanService opened = new PlanService(context);
+        serverContext.threads().every(Duration.ofSeconds(10), "plan-expiry", opened::expire);
+        plans = opened;
+        return opened;
     }
 
     /** The subscriptions to configuration. Available once the module is open. */
@@ -230,6 +241,9 @@ public final class ConfigModule implements ServerModule {
 
     @Override
     public void close() {
+        if (plans != null) {
+            plans.close();
+        }
         if (retention != null) {
             retention.close();
         }

@@ -17,6 +17,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.service.configuration.plan.PlanService;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.DraftValidation;
@@ -50,6 +51,7 @@ final class ConfigService implements BindableService {
     private final SubscriberContext subscribers;
     private final KeyManager keys;
     private final Executor executor;
+    private final PlanService plans;
 
     /**
      * Creates the service.
@@ -61,7 +63,9 @@ final class ConfigService implements BindableService {
             RolloutStatusCollector receipts,
             SubscriberContext subscribers,
             KeyManager keys,
-            Executor executor) {
+            Executor executor,
+            PlanService plans) {
+        this.plans = plans;
         this.keys = keys;
         this.context = context;
         this.reads = new ConfigReads(context, subscribers.json());
@@ -98,6 +102,11 @@ final class ConfigService implements BindableService {
 
     private ServiceMethods withWrites(ServiceMethods methods) {
         return methods.unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
+                .unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.PLAN, plans::plan)
+                .unary(
+                        ConfigGrpc.getApplyMethod(),
+                        ConfigPermissions.APPLY,
+                        direct(ConfigGrpc.getApplyMethod(), writes::apply))
                 .unary(
                         ConfigGrpc.getRollbackMethod(),
                         ConfigPermissions.ROLLBACK,

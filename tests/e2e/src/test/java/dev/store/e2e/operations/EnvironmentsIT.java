@@ -208,8 +208,63 @@ class EnvironmentsIT {
         store.succeed("config approval require pay -n " + production);
         inStaging("publish free/a 1");
         String promote = "config promote " + staging + " " + production + " --yes";
-        assertThat(store.succeed(promote)).contains("applied 1 change", "request 1 awaits approval: publish pay/a");
+        assertThat(store.succeed(promote)).contains("applied 1 change", "request 1 awaits approval: apply pay/a");
         assertThat(store.succeed(promote + " --override urgent")).contains("applied 1 change");
+    }
+
+    @Test
+    void aPromotionOrAPruneThatBreaksAPlaceholderIsRefused() throws IOException {
+        inStaging("publish vault/db.yaml '{password: a, token: b}' --secret");
+        store.succeed("config publish vault/db.yaml '{password: c}' --secret -n " + production);
+        write("spring/shop.yaml", "t: \"${vault/db.yaml:token}\"\nu: \"${shared/db.yaml:url}\"");
+        write("shared/db.yaml", "url: a");
+        apply("--yes", 0);
+        String promote = "config promote " + staging + " " + production + " --yes";
+
+        assertThat(run(promote, 5)).contains("spring/shop.yaml", "${vault/db.yaml:token}", "--force");
+        run("config get shared/db.yaml -n " + production, 1);
+        assertThat(store.succeed(promote + " --force")).contains("warning: spring/shop.yaml");
+        Files.delete(directory.resolve("shared/db.yaml"));
+        assertThat(apply("--yes --prune", 5)).contains("${shared/db.yaml:url}");
+        assertThat(store.succeed("config import " + directory + " -n imported-" + staging))
+                .contains("warning: spring/shop.yaml", "spring/shop.yaml version 1");
+    }
+
+    @Test
+    void aLargeImportIsPlannedInPartsAndReportsEveryEntry() throws IOException {
+        for (int i = 0; i < 300; i++) {
+            write("pay/e" + i + ".yaml", "db: \"${vault/db.yaml:url}\"\ntext: " + "x".repeat(5_000));
+        }
+        write("vault/db.yaml", "url: a");
+        String command = "import " + directory;
+
+        assertThat(inStaging(command + " --dry-run")).contains("vault/db.yaml would become version 1", "+url: a");
+        assertThat(inStaging(command))
+                .contains("2 releases", "pay/e299.yaml version 1")
+                .doesNotContain("warning");
+        write("vault/db.yaml", "url: b");
+        assertThat(inStaging(command)).contains("pay/e0.yaml unchanged, version 1", "vault/db.yaml version 2");
+    }
+
+    @Test
+    void whileTheFeatureLevelIsHeldAPlanIsSubmittedInTheOlderForm() throws IOException {
+        write("pay/a.yaml", "a: 1");
+        write("web/b.yaml", "b: 1");
+        write(".schemas/web.json", "{}");
+        try (Cluster held = Cluster.start(1, Map.of("cluster.max-feature-level", "10"))) {
+            InProcessCommand anonymous = new InProcessCommand(home, environment(held));
+            String apply =
+                    "config apply " + directory + " --yes --prune --token " + token(anonymous, "ci", "administrator");
+            anonymous.succeed("config approval require pay");
+
+            assertThat(anonymous.succeed(apply))
+                    .contains("applied 2 changes", "request 1 awaits approval: publish pay/a.yaml");
+            assertThat(anonymous.succeed(apply)).contains("request 1 awaits");
+            write("pay/a.yaml", "a: 2");
+            write("web/b.yaml", "b: 2");
+            write(".schemas/web.json", "{\"properties\": {\"b\": {\"const\": 2}}}");
+            assertThat(anonymous.succeed(apply)).contains("-b: 1", "request 1 was withdrawn", "request 2 awaits");
+        }
     }
 
     @Test

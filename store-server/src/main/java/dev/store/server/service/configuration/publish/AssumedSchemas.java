@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemas that a dry run uses in place of the attached ones. A client that changes schemas and content together can
- * thus validate the result before it writes either.
+ * The schemas that a validation uses in place of the attached ones, so that schemas and content can change together. An
+ * empty schema stands for none.
  */
 final class AssumedSchemas {
     static final AssumedSchemas NONE = new AssumedSchemas(Map.of());
@@ -23,7 +23,7 @@ final class AssumedSchemas {
 
     private final Map<EntryName, AttachedSchema> schemas;
 
-    private AssumedSchemas(Map<EntryName, AttachedSchema> schemas) {
+    AssumedSchemas(Map<EntryName, AttachedSchema> schemas) {
         this.schemas = schemas;
     }
 
@@ -34,10 +34,7 @@ final class AssumedSchemas {
         }
         Map<EntryName, AttachedSchema> schemas = new HashMap<>();
         for (ConfigSchema schema : request.getAssumedSchemasList()) {
-            if (schema.getSchema().size() > Limits.CONFIG_SCHEMA_BYTES) {
-                throw ConfigRequests.tooLarge(
-                        "schema", schema.getSchema().size() + " bytes", Limits.CONFIG_SCHEMA_BYTES);
-            }
+            ConfigRequests.schema(schema.getSchema());
             EntryName name = ConfigRequests.entryOrGroup(namespace, schema.getGroup(), schema.getName());
             schemas.put(name, new AttachedSchema(name, schema.getSchema()));
         }
@@ -51,6 +48,6 @@ final class AssumedSchemas {
         if (assumed == null) {
             return view.schema(name);
         }
-        return assumed.toProto().getSchema().isEmpty() ? null : assumed;
+        return assumed.sizeBytes() == 0 ? null : assumed;
     }
 }

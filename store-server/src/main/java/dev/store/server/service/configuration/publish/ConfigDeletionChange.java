@@ -45,11 +45,13 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteResponse>> plan(long revision) {
-        return context.cleanup().isReached().thenApply(this::deletion);
+        return context.cleanup()
+                .isReached()
+                .thenApply(expires -> OptimisticTxnRunner.Plan.of(write(RecordCommand.by(caller), expires)));
     }
 
-    private OptimisticTxnRunner.Plan<ConfigDeleteResponse> deletion(boolean expires) {
-        RecordCommand command = RecordCommand.by(caller);
+    /** Validates the deletions, and adds them to a command. */
+    RecordCommand write(RecordCommand command, boolean expires) {
         for (Item item : items) {
             EntryState state = context.view().entry(item.name);
             if (state == null) {
@@ -84,7 +86,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                 .flatMap(item -> context.validator().lostProtection(item.name, ReleaseStep.REPLACE, null).stream())
                 .toList());
         items.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
-        return OptimisticTxnRunner.Plan.of(command);
+        return command;
     }
 
     @Override

@@ -1,11 +1,16 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.api.Limits;
 import dev.store.api.internal.SecretEncoding;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeleteSchemaResponse;
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayResponse;
@@ -51,13 +56,9 @@ public final class ConfigWrites {
     }
 
     private Publication.Request order(Caller caller, ConfigPublishRequest request) {
-        List<Publication.Item> items = request.getDraftsList().stream()
-                .map(SecretEncoding::decode)
-                .map(draft -> new Publication.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
-                .toList();
+        List<Publication.Item> items = drafts(caller, request.getDraftsList());
         ConfigRequests.distinctEntries(
                 items.stream().map(Publication.Item::name).toList());
-        items.forEach(item -> ConfigRequests.draft(item.draft()));
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         return new Publication.Request(
                 items,
@@ -70,6 +71,22 @@ public final class ConfigWrites {
                 request.getAllowUnknownServices());
     }
 
+    static List<Publication.Item> drafts(Caller caller, List<ConfigDraft> drafts) {
+        List<Publication.Item> items = drafts.stream()
+                .map(SecretEncoding::decode)
+                .map(draft -> new Publication.Item(ConfigRequests.entry(caller.namespace(), draft.getKey()), draft))
+                .toList();
+        items.forEach(item -> ConfigRequests.draft(item.draft()));
+        return items;
+    }
+
+    static List<ConfigDeletionChange.Item> deletions(Caller caller, List<ConfigDeletion> deletions) {
+        return deletions.stream()
+                .map(wanted -> new ConfigDeletionChange.Item(
+                        ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
+                .toList();
+    }
+
     public Change<ConfigPublishResponse> rollback(Caller caller, ConfigRollbackRequest request) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
@@ -80,10 +97,7 @@ public final class ConfigWrites {
     }
 
     public Change<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
-        List<ConfigDeletionChange.Item> items = request.getDeletionsList().stream()
-                .map(wanted -> new ConfigDeletionChange.Item(
-                        ConfigRequests.entry(caller.namespace(), wanted.getKey()), wanted))
-                .toList();
+        List<ConfigDeletionChange.Item> items = deletions(caller, request.getDeletionsList());
         ConfigRequests.distinctEntries(
                 items.stream().map(ConfigDeletionChange.Item::name).toList());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
@@ -92,6 +106,15 @@ public final class ConfigWrites {
                 .setComment(request.getComment())
                 .build();
         return new ConfigDeletionChange(caller, context, items, attribution, request.getKeepProtection());
+    }
+
+    public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request) {
+        int changes = request.getDraftsCount() + request.getDeletionsCount() + request.getSchemasCount();
+        if (changes > Limits.CONFIG_STEP_CHANGES) {
+            throw ConfigRequests.tooLarge("changes", String.valueOf(changes), Limits.CONFIG_STEP_CHANGES);
+        }
+        ConfigRequests.between("changes", changes, 1, Limits.CONFIG_STEP_CHANGES);
+        return new Release(context, caller, request);
     }
 
     public Change<ConfigPurgeResponse> purge(Caller caller, ConfigPurgeRequest request) {

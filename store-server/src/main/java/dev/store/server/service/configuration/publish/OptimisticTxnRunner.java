@@ -234,6 +234,7 @@ public final class OptimisticTxnRunner {
                     VERSION_CONFLICT,
                     SCHEMA_VIOLATED,
                     SCHEMA_NOT_FOUND,
+                    PLACEHOLDER_UNRESOLVED,
                     GRAY_ACTIVE,
                     APPROVAL_REQUIRED,
                     REQUEST_CLOSED,

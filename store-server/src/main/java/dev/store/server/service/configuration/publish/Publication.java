@@ -75,7 +75,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     private final ProtectionWarnings protection;
     private final SecretDrafts secrets;
-    /** Only a dry run sets it, before it validates the drafts. */
+    /** A dry run or a release sets it, before it validates the drafts. */
     private AssumedSchemas assumed = AssumedSchemas.NONE;
     /** Each attempt reads them again, in {@link #prepare}. */
     private volatile BaseStates bases = BaseStates.NONE;
@@ -139,35 +139,49 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     private OptimisticTxnRunner.Plan<ConfigPublishResponse> plan(long revision, Map<EntryName, Long> young) {
         RecordCommand command = RecordCommand.by(order.by);
-        ConfigPublishResponse.Builder unchanged =
-                ConfigPublishResponse.newBuilder().setHeader(context.headers().at(revision));
-        boolean changes = false;
+        return write(command, versions(), revision, young).isEmpty()
+                ? OptimisticTxnRunner.Plan.unchanged(ConfigPublishResponse.newBuilder()
+                        .setHeader(context.headers().at(revision))
+                        .addAllOutcomes(unchangedOutcomes())
+                        .addAllWarnings(warnings)
+                        .build())
+                : OptimisticTxnRunner.Plan.of(command);
+    }
+
+    /** Builds the {@linkplain #next next} version of every draft. */
+    Map<EntryName, ConfigEntry> versions() {
         Map<EntryName, ConfigEntry> versions = new LinkedHashMap<>();
-        for (Item item : order.drafts) {
-            EntryState state = base(item.name);
-            ConfigEntry next = next(item, state);
-            versions.put(item.name, next);
-            boolean differs = order.force || differs(state, next);
-            bases.claim(command, item.name);
-            if (differs) {
-                changes = true;
-                put(command, item.name, state, next, young.getOrDefault(item.name, 1L));
+        order.drafts.forEach(item -> versions.put(item.name, next(item, base(item.name))));
+        return versions;
+    }
+
+    /** Adds the versions to a command, and returns those that change their entry. */
+    Map<EntryName, ConfigEntry> write(
+            RecordCommand command, Map<EntryName, ConfigEntry> versions, long revision, Map<EntryName, Long> young) {
+        Map<EntryName, ConfigEntry> changed = new LinkedHashMap<>();
+        versions.forEach((name, next) -> {
+            bases.claim(command, name);
+            if (order.force || differs(base(name), next)) {
+                changed.put(name, next);
+                put(command, name, base(name), next, young.getOrDefault(name, 1L));
             }
-            long before = state.newestNumber();
-            unchanged.addOutcomes(ConfigOutcome.newBuilder()
-                    .setKey(item.name.toKey())
-                    .setVersion(before)
-                    .setPreviousVersion(before));
+        });
+        if (!changed.isEmpty()) {
+            checkTogether(versions, command, revision);
         }
-        if (!changes) {
-            return OptimisticTxnRunner.Plan.unchanged(
-                    unchanged.addAllWarnings(warnings).build());
-        }
-        checkTogether(versions, command, revision);
-        PublishValidator.requireNoNewSchema(
-                command, order.drafts.stream().map(Item::name).toList(), revision);
-        order.drafts.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
-        return OptimisticTxnRunner.Plan.of(command);
+        PublishValidator.requireNoNewSchema(command, versions.keySet(), revision);
+        versions.keySet().forEach(name -> command.thenRead(name.key(RecordKind.CONFIG)));
+        return changed;
+    }
+
+    List<ConfigOutcome> unchangedOutcomes() {
+        return order.drafts.stream()
+                .map(item -> ConfigOutcome.newBuilder()
+                        .setKey(item.name.toKey())
+                        .setVersion(base(item.name).newestNumber())
+                        .setPreviousVersion(base(item.name).newestNumber())
+                        .build())
+                .toList();
     }
 
     /** Checks the new versions against the other entries of their groups, and guards the command against changes of those. */

@@ -1,14 +1,11 @@
 package dev.store.server.service.configuration.publish;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeleteSchemaResponse;
-import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigListSchemasResponse;
 import dev.store.api.v1.ConfigSetSchemaRequest;
@@ -20,30 +17,21 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.CommandResult;
-import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.core.records.RecordCommand;
-import dev.store.server.service.configuration.format.ContentParser;
-import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
-import dev.store.server.service.configuration.secret.SecretErrors;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Attaches, detaches and lists the JSON Schemas that validate configuration entries. */
 public final class SchemaChanges {
-    private static final int MAX_VIOLATIONS = 100;
-    private static final String SET = ConfigGrpc.getSetSchemaMethod().getFullMethodName();
-
     private final ConfigContext context;
 
     public SchemaChanges(ConfigContext context) {
@@ -53,9 +41,7 @@ public final class SchemaChanges {
     OptimisticTxnRunner.Change<ConfigSetSchemaResponse> set(Caller caller, ConfigSetSchemaRequest request) {
         EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), request.getGroup(), request.getName());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
-        if (request.getSchema().size() > Limits.CONFIG_SCHEMA_BYTES) {
-            throw ConfigRequests.tooLarge("schema", request.getSchema().size() + " bytes", Limits.CONFIG_SCHEMA_BYTES);
-        }
+        ConfigRequests.schema(request.getSchema());
         return new Attach(
                 caller, target, request, context.pool().submit(() -> JsonSchema.compile(request.getSchema())));
     }
@@ -88,7 +74,8 @@ public final class SchemaChanges {
                     .build();
             return context.records().reads().large(local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-                List<ConfigViolation> violations = violations(stored);
+                List<ConfigViolation> violations =
+                        new SchemaViolations(context, caller, stored, schema.join(), warnings).of(target, Set.of());
                 if (request.getDryRun()) {
                     return OptimisticTxnRunner.Plan.unchanged(ConfigSetSchemaResponse.newBuilder()
                             .setHeader(context.headers().at(stored.revision()))
@@ -97,84 +84,23 @@ public final class SchemaChanges {
                             .build());
                 }
                 if (!violations.isEmpty() && !request.getForce()) {
-                    throw refused(violations);
+                    throw SchemaViolations.refusal(
+                            violations,
+                            "existing content that satisfies the schema; use a dry run to list all violations, or force to attach it anyway");
                 }
                 RecordCommand command = RecordCommand.by(caller);
                 if (request.hasExpectedRevision()) {
                     requireRevision(command, target, request.getExpectedRevision());
                 }
-                if (target.name().isEmpty()) {
-                    command.whenNonePutAfter(target.groupPrefix(RecordKind.CONFIG), stored.revision());
-                } else {
-                    command.whenNonePutAfter(target.key(RecordKind.CONFIG), stored.revision());
-                }
-                command.put(
-                        target.key(RecordKind.CONFIG_SCHEMA),
-                        ConfigSchemaRecord.newBuilder()
-                                .setSchema(request.getSchema())
-                                .setAuthor(request.getAuthor())
-                                .setComment(request.getComment())
-                                .build());
+                attach(
+                        command,
+                        target,
+                        request.getSchema(),
+                        request.getAuthor(),
+                        request.getComment(),
+                        stored.revision());
                 return OptimisticTxnRunner.Plan.of(command);
             });
-        }
-
-        private List<ConfigViolation> violations(ConfigKeyspaceReader stored) {
-            List<ConfigViolation> violations = new ArrayList<>();
-            if (!target.name().isEmpty()) {
-                stored.find(target).ifPresent(record -> checkEntry(stored, target, record, violations));
-                return violations;
-            }
-            stored.entries(target.namespace(), target.group(), null, (name, record) -> {
-                checkEntry(stored, name, record, violations);
-                return violations.size() < MAX_VIOLATIONS;
-            });
-            return violations;
-        }
-
-        private void checkEntry(
-                ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, List<ConfigViolation> violations) {
-            for (long number :
-                    new long[] {record.getDeleted() ? 0 : record.getNewestVersion(), record.getGrayVersion()}) {
-                if (number == 0) {
-                    continue;
-                }
-                ConfigEntry entry = stored.version(name, number);
-                // Whether a schema accepts a secret tells something about its content.
-                if (!entry.getSecret() || context.secrets().mayReveal(caller, name)) {
-                    validate(name, context.secrets().reveal(caller, SET, stored, name, entry), violations);
-                } else if (warnings.size() < MAX_VIOLATIONS) {
-                    warnings.add(name + ": not checked, because it is secret and you may not reveal it");
-                }
-            }
-        }
-
-        private void validate(EntryName name, ConfigEntry entry, List<ConfigViolation> violations) {
-            JsonNode tree = ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent());
-            List<JsonSchema.Violation> found = tree == null
-                    ? List.of(new JsonSchema.Violation(
-                            "",
-                            "type " + ContentParser.typeName(ConfigTypes.of(entry))
-                                    + " cannot be validated against a schema"))
-                    : schema.join().violations(tree);
-            Optional<String> difference = tree != null && found.isEmpty()
-                    ? SpringCompatibilityCheck.difference(ConfigTypes.of(entry), entry.getContent(), tree)
-                    : Optional.empty();
-            if (difference.isPresent() && name.group().equals(SpringCompatibilityCheck.GROUP)) {
-                found = List.of(new JsonSchema.Violation("", difference.get()));
-            } else if (difference.isPresent() && warnings.size() < MAX_VIOLATIONS) {
-                warnings.add(name + ": " + (entry.getSecret() ? SecretDrafts.SPRING_DIFFERENCE : difference.get()));
-            }
-            for (JsonSchema.Violation violation : found) {
-                if (violations.size() < MAX_VIOLATIONS) {
-                    violations.add(ConfigViolation.newBuilder()
-                            .setKey(name.toKey())
-                            .setVersion(entry.getVersion())
-                            .setPath(violation.path())
-                            .setReason(entry.getSecret() ? SecretErrors.WITHHELD : violation.reason())
-                            .build());
-                }
-            }
         }
 
         @Override
@@ -184,19 +110,6 @@ public final class SchemaChanges {
                     .addAllWarnings(warnings)
                     .build();
         }
-    }
-
-    private static StoreException refused(List<ConfigViolation> violations) {
-        ConfigViolation first = violations.get(0);
-        String more = violations.size() > 1 ? ", and " + (violations.size() - 1) + " more" : "";
-        return new StoreException(
-                ErrorCode.SCHEMA_VIOLATED,
-                "content of " + first.getKey().getGroup() + "/" + first.getKey().getName() + " version "
-                        + first.getVersion() + " at \"" + first.getPath() + "\": " + first.getReason() + more
-                        + " (expected: existing content that satisfies the schema; use a dry run to list"
-                        + " all violations, or force to attach it anyway)",
-                Map.of("path", first.getPath(), "reason", first.getReason()),
-                null);
     }
 
     OptimisticTxnRunner.Change<ConfigDeleteSchemaResponse> delete(Caller caller, ConfigDeleteSchemaRequest request) {
@@ -227,8 +140,23 @@ public final class SchemaChanges {
         };
     }
 
+    /** Attaches a schema, unless an entry that it covers has changed since the revision at which they were checked. */
+    static void attach(
+            RecordCommand command, EntryName target, ByteString schema, String author, String comment, long checked) {
+        ByteString entries =
+                target.name().isEmpty() ? target.groupPrefix(RecordKind.CONFIG) : target.key(RecordKind.CONFIG);
+        command.whenNonePutAfter(entries, checked)
+                .put(
+                        target.key(RecordKind.CONFIG_SCHEMA),
+                        ConfigSchemaRecord.newBuilder()
+                                .setSchema(schema)
+                                .setAuthor(author)
+                                .setComment(comment)
+                                .build());
+    }
+
     /** Fails unless the attached schema has the expected revision, and makes the command conditional on that. */
-    private void requireRevision(RecordCommand command, EntryName target, long expected) {
+    void requireRevision(RecordCommand command, EntryName target, long expected) {
         AttachedSchema attached = context.view().schema(target);
         long actual = attached == null ? 0 : attached.revision();
         if (actual != expected) {

@@ -3,13 +3,16 @@ package dev.store.server.service.configuration.request;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
+import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigRollbackRequest;
@@ -74,6 +77,17 @@ public final class ConfigPermissions {
                     .map(deletion -> entry(deletion.getKey()))
                     .toList());
 
+    /** The planner checks the permissions on the groups that it compares and on the changes that it finds. */
+    public static final MethodPermission<ConfigPlanRequest> PLAN =
+            MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
+
+    public static final MethodPermission<ConfigApplyRequest> APPLY =
+            MethodPermission.writes((permissions, caller, request) -> {
+                ofChanges(caller.namespace(), request).forEach(permissions::require);
+                // The service rejects an empty request as invalid.
+                permissions.requireAny();
+            });
+
     public static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE =
             MethodPermission.reads((permissions, caller, request) -> {
                 if (!request.hasStart()) {
@@ -114,6 +128,18 @@ public final class ConfigPermissions {
             KIND, ConfigSearchRequest::getReadableOnly, request -> group(request.getGroup(), ""));
 
     private ConfigPermissions() {}
+
+    /** The permissions that the changes of a release need. */
+    public static Stream<RequiredPermission> ofChanges(String namespace, ConfigApplyRequest release) {
+        Stream<ConfigKey> entries = Stream.concat(
+                release.getDraftsList().stream().map(ConfigDraft::getKey),
+                release.getDeletionsList().stream().map(ConfigDeletion::getKey));
+        return Stream.concat(
+                entries.map(key -> RequiredPermission.write(KIND, namespace, entry(key))),
+                release.getSchemasList().stream()
+                        .map(schema -> RequiredPermission.manage(
+                                KIND, namespace, entryOrGroup(schema.getGroup(), schema.getName()))));
+    }
 
     /** Requires read permission on one entry. */
     public static <Q> MethodPermission<Q> read(Function<Q, ConfigKey> key) {

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.request;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -89,6 +90,12 @@ public final class ConfigRequests {
         text("description", draft.getDescription());
     }
 
+    public static void schema(ByteString schema) {
+        if (schema.size() > Limits.CONFIG_SCHEMA_BYTES) {
+            throw tooLarge("schema", schema.size() + " bytes", Limits.CONFIG_SCHEMA_BYTES);
+        }
+    }
+
     /** Requires 1 to 64 distinct entries. */
     public static void distinctEntries(List<EntryName> entries) {
         if (entries.isEmpty()) {
@@ -97,10 +104,15 @@ public final class ConfigRequests {
         if (entries.size() > Limits.CONFIG_RELEASE_ENTRIES) {
             throw tooLarge("entries", String.valueOf(entries.size()), Limits.CONFIG_RELEASE_ENTRIES);
         }
+        distinct("entries", entries);
+    }
+
+    /** Requires that no name is repeated. */
+    public static void distinct(String field, List<EntryName> entries) {
         Set<EntryName> seen = new HashSet<>();
         for (EntryName entry : entries) {
             if (!seen.add(entry)) {
-                throw invalid("entries", entry.toString(), "each entry at most once");
+                throw invalid(field, entry.toString(), "each entry at most once");
             }
         }
     }

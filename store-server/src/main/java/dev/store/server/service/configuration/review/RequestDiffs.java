@@ -10,6 +10,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -64,12 +65,13 @@ final class RequestDiffs {
         this.write = write;
     }
 
-    ReviewDiff of(EntryName target, long baseVersion) {
+    ReviewDiff of(String namespace, ReviewTarget listed) {
+        EntryName target = new EntryName(namespace, listed.getGroup(), listed.getName());
         ReviewDiff.Builder diff = ReviewDiff.newBuilder().setTarget(target.toString());
-        switch (StaleRequests.baseRecord(write.kind())) {
+        switch (StaleRequests.baseRecord(write.kindOf(listed))) {
             case CONFIG_SCHEMA -> schema(diff, target);
             case CONFIG_POLICY -> retention(diff, target);
-            default -> entry(diff, target, baseVersion);
+            default -> entry(diff, target, listed.getBaseVersion());
         }
         return diff.build();
     }
@@ -83,7 +85,9 @@ final class RequestDiffs {
         ConfigEntry base = stored.findVersion(name, baseVersion).orElse(null);
         ConfigEntry next = ProposedVersion.of(stored, name, write).orElse(null);
         if ((base == null && baseVersion != 0)
-                || (next == null && !write.change().hasDelete())) {
+                || (next == null
+                        && !write.change().hasDelete()
+                        && !write.change().hasApply())) {
             diff.addDetails("A version that the request refers to is gone, so there is no diff.");
             return;
         }
@@ -112,6 +116,9 @@ final class RequestDiffs {
 
     private void summary(ReviewDiff.Builder diff, @Nullable ConfigEntry base, @Nullable ConfigEntry next) {
         ReviewChange change = write.change();
+        if (change.getApply().getForce()) {
+            diff.addDetails("The change is forced, so it may break references.");
+        }
         if (next == null) {
             diff.addDetails("Deletes the entry.");
         } else if (change.hasRollback()) {
@@ -195,9 +202,9 @@ final class RequestDiffs {
                 .map(value ->
                         StoredRequest.parse(ConfigSchemaRecord.parser(), value).getSchema())
                 .orElse(ByteString.EMPTY);
-        ByteString next = write.change().getSetSchema().getSchema();
+        ByteString next = write.schema(target);
         diff.addDetails(
-                write.change().hasDeleteSchema()
+                next.isEmpty()
                         ? "Detaches the schema."
                         : "Attaches a schema"
                                 + (write.change().getSetSchema().getForce()

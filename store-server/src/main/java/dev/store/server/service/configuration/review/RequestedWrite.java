@@ -1,13 +1,17 @@
 package dev.store.server.service.configuration.review;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigSchemaChange;
 import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
@@ -18,9 +22,13 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.StaleRequests;
 import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The write that a change request holds, with the properties that all kinds of writes share.
@@ -60,6 +68,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
                         key(
                                 change.getSetRetention().getGroup(),
                                 change.getSetRetention().getName());
+                    case APPLY -> keys(change.getApply());
                     case WRITE_NOT_SET -> throw noWrite();
                 };
         return new RequestedWrite(
@@ -68,6 +77,55 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
 
     private static List<ConfigKey> key(String group, String name) {
         return List.of(ConfigKey.newBuilder().setGroup(group).setName(name).build());
+    }
+
+    private static List<ConfigKey> keys(ConfigApplyRequest release) {
+        List<ConfigKey> keys = new ArrayList<>();
+        release.getDraftsList().forEach(draft -> keys.add(draft.getKey()));
+        release.getDeletionsList().forEach(deletion -> keys.add(deletion.getKey()));
+        release.getSchemasList().forEach(schema -> keys.addAll(key(schema.getGroup(), schema.getName())));
+        return keys;
+    }
+
+    /** The targets as a request lists them, without their base versions. */
+    List<ReviewTarget> reviewTargets() {
+        int firstSchema = targets.size() - change.getApply().getSchemasCount();
+        return IntStream.range(0, targets.size())
+                .mapToObj(i -> ReviewTarget.newBuilder()
+                        .setGroup(targets.get(i).getGroup())
+                        .setName(targets.get(i).getName())
+                        .setSchema(i >= firstSchema)
+                        .build())
+                .toList();
+    }
+
+    /** The kind of request that would change only this target. */
+    String kindOf(ReviewTarget target) {
+        return StaleRequests.kindOf(kind(), target);
+    }
+
+    /** The schema that the write attaches to a target; empty if it attaches none. */
+    ByteString schema(EntryName target) {
+        return change.getApply().getSchemasList().stream()
+                .filter(schema -> schema.getGroup().equals(target.group())
+                        && schema.getName().equals(target.name()))
+                .map(ConfigSchemaChange::getSchema)
+                .findFirst()
+                .orElse(change.getSetSchema().getSchema());
+    }
+
+    /** Whether both writes make the same change, whatever their authors and comments. */
+    boolean isSameChange(RequestedWrite other) {
+        return withoutAttribution().equals(other.withoutAttribution());
+    }
+
+    private Message withoutAttribution() {
+        Message.Builder rest = request.toBuilder();
+        Stream.of("author", "comment", "operation", "namespace")
+                .map(request.getDescriptorForType()::findFieldByName)
+                .filter(Objects::nonNull)
+                .forEach(rest::clearField);
+        return rest.build();
     }
 
     private static StoreException noWrite() {
@@ -92,7 +150,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
             case SET_SCHEMA -> Optional.of(ConfigGrpc.getSetSchemaMethod());
             case DELETE_SCHEMA -> Optional.of(ConfigGrpc.getDeleteSchemaMethod());
             case SET_RETENTION -> Optional.of(ConfigGrpc.getSetRetentionMethod());
-            case PUBLISH, DELETE, ROLLBACK, START_GRAY, PROMOTE_GRAY, WRITE_NOT_SET -> Optional.empty();
+            case PUBLISH, DELETE, ROLLBACK, START_GRAY, PROMOTE_GRAY, APPLY, WRITE_NOT_SET -> Optional.empty();
         };
     }
 
@@ -111,6 +169,9 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
 
     /** The new content of entries. */
     List<ConfigDraft> drafts() {
+        if (change.hasApply()) {
+            return change.getApply().getDraftsList();
+        }
         return change.getStartGray().hasDraft()
                 ? List.of(change.getStartGray().getDraft())
                 : change.getPublish().getDraftsList();
@@ -151,6 +212,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
             case SET_SCHEMA -> writes.setSchema(caller, change.getSetSchema());
             case DELETE_SCHEMA -> writes.deleteSchema(caller, change.getDeleteSchema());
             case SET_RETENTION -> writes.setRetention(caller, change.getSetRetention());
+            case APPLY -> writes.apply(caller, change.getApply());
             case WRITE_NOT_SET -> throw noWrite();
         };
     }

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.review;
 
+import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ReviewChange;
@@ -15,6 +16,7 @@ import dev.store.api.v1.ReviewListRulesResponse;
 import dev.store.api.v1.ReviewRule;
 import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewSubmitRequest;
+import dev.store.api.v1.ReviewSubmitResponse;
 import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
@@ -55,14 +57,17 @@ public final class ReviewService implements BindableService {
                 permissions.requireSome(KIND, caller.namespace());
                 if (request.getChange().getWriteCase() != ReviewChange.WriteCase.WRITE_NOT_SET) {
                     RequestedWrite write = RequestedWrite.of(request.getChange());
-                    write.targets()
-                            .forEach(key -> permissions.require(ConfigPermissions.permission(
-                                    RequestedWrite.action(write.kind()), EntryName.of(caller.namespace(), key))));
+                    for (ReviewTarget target : write.reviewTargets()) {
+                        permissions.require(ConfigPermissions.permission(
+                                RequestedWrite.action(write.kindOf(target)),
+                                new EntryName(caller.namespace(), target.getGroup(), target.getName())));
+                    }
                 }
             });
 
     private final ReviewContext context;
     private final FeatureLevelCheck level;
+    private final FeatureLevelCheck plans;
 
     /** @param level the feature level at which every member knows the rules, and so enforces them */
     public ReviewService(ConfigContext config, FeatureLevelCheck level) {
@@ -72,6 +77,7 @@ public final class ReviewService implements BindableService {
                 new Reviewers(config.authorizer()),
                 new RequestContents(config.secrets()));
         this.level = level;
+        this.plans = config.plans();
     }
 
     @Override
@@ -87,11 +93,7 @@ public final class ReviewService implements BindableService {
                         (caller, request) ->
                                 runner().run(caller, new RuleChange(context, caller, request.getGroup(), false)))
                 .unary(ReviewGrpc.getListRulesMethod(), MethodPermission.reads(SOME), this::listRules)
-                .unary(
-                        ReviewGrpc.getSubmitMethod(),
-                        SUBMIT,
-                        (caller, request) ->
-                                create(caller, new Submission(context, caller, RequestedWrite.of(request.getChange()))))
+                .unary(ReviewGrpc.getSubmitMethod(), SUBMIT, this::submit)
                 .unary(ReviewGrpc.getListMethod(), MethodPermission.reads(SOME), this::list)
                 .unary(ReviewGrpc.getGetMethod(), MethodPermission.reads(SOME), this::get)
                 .unary(ReviewGrpc.getApproveMethod(), DECIDE, this::approve)
@@ -118,6 +120,18 @@ public final class ReviewService implements BindableService {
         return level.isReached().thenCompose(known -> {
             level.require("approvals");
             return runner().run(caller, change);
+        });
+    }
+
+    private CompletableFuture<ReviewSubmitResponse> submit(Caller caller, ReviewSubmitRequest request) {
+        Submission submission =
+                new Submission(context, caller, RequestedWrite.of(request.getChange()), request.getReplace());
+        if (!request.getChange().hasApply()) {
+            return create(caller, submission);
+        }
+        return plans.isReached().thenCompose(known -> {
+            plans.require("change requests of the kind apply");
+            return runner().run(caller, submission);
         });
     }
 
@@ -163,14 +177,14 @@ public final class ReviewService implements BindableService {
                             && context.reviewers().maySee(caller, stored))
                     .sorted(Comparator.comparingLong(StoredRequest::id).reversed())
                     .toList();
-            return ReviewListResponse.newBuilder()
-                    .setHeader(context.header(view.revision()))
-                    .addAllRequests(matching.stream()
-                            .limit(limit)
-                            .map(stored -> stored.toProto(view))
-                            .toList())
-                    .setMore(matching.size() > limit)
-                    .build();
+            ReviewListResponse.Builder page =
+                    ReviewListResponse.newBuilder().setHeader(context.header(view.revision()));
+            int bytes = 0;
+            for (int i = 0; i < Math.min(limit, matching.size()) && bytes < Limits.RESULT_BYTES / 2; i++) {
+                page.addRequests(matching.get(i).toProto(view));
+                bytes += page.getRequests(i).getSerializedSize();
+            }
+            return page.setMore(matching.size() > page.getRequestsCount()).build();
         });
     }
 
@@ -191,9 +205,7 @@ public final class ReviewService implements BindableService {
                         request.getReveal() ? caller : null,
                         RequestContents.formerSecrets(view, stored));
                 for (ReviewTarget target : response.getRequest().getTargetsList()) {
-                    response.addDiffs(diffs.of(
-                            new EntryName(caller.namespace(), target.getGroup(), target.getName()),
-                            target.getBaseVersion()));
+                    response.addDiffs(diffs.of(caller.namespace(), target));
                 }
             }
             return response.build();

@@ -116,11 +116,14 @@ final class Reviewers {
                     Map.of("reason", "own request"),
                     null);
         }
-        for (AccessAction action : List.of(
-                AccessAction.ACCESS_ACTION_APPROVE,
-                AccessAction.ACCESS_ACTION_READ,
-                RequestedWrite.action(request.kind()))) {
-            request.targets().forEach(target -> require.accept(ConfigPermissions.permission(action, target)));
+        List<EntryName> targets = request.targets();
+        for (int i = 0; i < targets.size(); i++) {
+            for (AccessAction action : List.of(
+                    AccessAction.ACCESS_ACTION_APPROVE,
+                    AccessAction.ACCESS_ACTION_READ,
+                    RequestedWrite.action(request.kindOf(i)))) {
+                require.accept(ConfigPermissions.permission(action, targets.get(i)));
+            }
         }
     }
 

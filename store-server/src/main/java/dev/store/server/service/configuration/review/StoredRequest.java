@@ -119,6 +119,11 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
         return record.getRequest().getKind();
     }
 
+    /** The kind of request that would change only the target with this index. */
+    String kindOf(int target) {
+        return StaleRequests.kindOf(kind(), record.getRequest().getTargets(target));
+    }
+
     String requester() {
         return record.getRequest().getRequester();
     }
@@ -141,7 +146,7 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
     Optional<EntryName> changedTarget(KeyspaceView view) {
         List<EntryName> targets = targets();
         return IntStream.range(0, targets.size())
-                .filter(i -> baseRevision(view, kind(), targets.get(i)) != record.getBaseRevisions(i)
+                .filter(i -> baseRevision(view, kindOf(i), targets.get(i)) != record.getBaseRevisions(i)
                         || hasNewAttachment(view, targets.get(i)))
                 .mapToObj(targets::get)
                 .findFirst();
@@ -163,8 +168,9 @@ record StoredRequest(String namespace, ChangeRequestRecord record, KeyRecord row
     /** The modification revision of each row that can hold a target, by key; 0 for a row that does not exist. */
     Map<ByteString, Long> baseRows(KeyspaceView view) {
         Map<ByteString, Long> rows = new LinkedHashMap<>();
-        for (EntryName target : targets()) {
-            for (ByteString key : baseKeys(kind(), target)) {
+        List<EntryName> targets = targets();
+        for (int i = 0; i < targets.size(); i++) {
+            for (ByteString key : baseKeys(kindOf(i), targets.get(i))) {
                 rows.put(
                         key,
                         view.get(Scope.records(namespace).key(key), 0)

@@ -4,7 +4,6 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeRequest;
-import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ReviewSubmitResponse;
 import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
@@ -32,8 +31,14 @@ final class Submission implements Change<ReviewSubmitResponse> {
     private final Caller caller;
     private final RequestedWrite write;
     private final Change<?> trial;
+    private final boolean replace;
 
-    Submission(ReviewContext context, Caller caller, RequestedWrite write) {
+    /** The requests that the latest attempt withdraws. */
+    private volatile List<Long> withdrawn = List.of();
+
+    /** @param replace whether the request replaces those of the caller's earlier plans */
+    Submission(ReviewContext context, Caller caller, RequestedWrite write, boolean replace) {
+        this.replace = replace;
         write.validate(caller.namespace());
         this.context = context;
         this.caller = caller;
@@ -49,13 +54,27 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         ? CompletableFuture.completedFuture(Plan.unchanged(ReviewSubmitResponse.newBuilder()
                                 .setHeader(context.header(revision))
                                 .build()))
-                        : context.read(revision, view -> Plan.of(store(view, revision))));
+                        : context.read(revision, view -> submit(view, revision)));
+    }
+
+    private Plan<ReviewSubmitResponse> submit(KeyspaceView view, long checked) {
+        List<StoredRequest> all = StoredRequest.all(view, caller.namespace());
+        List<StoredRequest> earlier = replace ? EarlierPlans.overlapping(all, caller, write) : List.of();
+        if (earlier.size() == 1 && EarlierPlans.isCurrent(view, context.contents(), earlier.get(0), write)) {
+            return Plan.unchanged(response(earlier.get(0), view.revision()).build());
+        }
+        RecordCommand command = RecordCommand.by(caller);
+        earlier.forEach(
+                old -> old.close(command, ChangeRequest.State.STATE_WITHDRAWN, caller, "replaced by a newer plan"));
+        withdrawn = earlier.stream().map(StoredRequest::id).toList();
+        requireRoom(all.stream()
+                .filter(other -> other.isOpen() && !withdrawn.contains(other.id()))
+                .toList());
+        return Plan.of(store(command, view, all, checked));
     }
 
     /** @param checked the write was checked against a state that is at least as new as this revision */
-    private RecordCommand store(KeyspaceView view, long checked) {
-        List<StoredRequest> all = StoredRequest.all(view, caller.namespace());
-        requireRoom(all.stream().filter(StoredRequest::isOpen).toList());
+    private RecordCommand store(RecordCommand command, KeyspaceView view, List<StoredRequest> all, long checked) {
         // The highest id is always stored, unless the namespace was deleted.
         VersionFloors floors = VersionFloors.of(view, caller.namespace());
         long next = 1
@@ -65,19 +84,17 @@ final class Submission implements Change<ReviewSubmitResponse> {
         // A backup lacks the later requests. Each of them used a revision, so their ids are below the restore's first
         // one.
         long id = Math.max(next, context.config().headers().incarnation().firstRevision());
-        RecordCommand command = RecordCommand.by(caller).whenNonePutAfter(StoredRequest.PREFIX, view.revision());
+        command.whenNonePutAfter(StoredRequest.PREFIX, view.revision());
         floors.requireUnchanged(command);
         ChangeRequestRecord.Builder record = record(id);
-        for (ConfigKey key : write.targets()) {
-            EntryName target = EntryName.of(caller.namespace(), key);
+        for (ReviewTarget listed : write.reviewTargets()) {
+            EntryName target = new EntryName(caller.namespace(), listed.getGroup(), listed.getName());
+            String kind = write.kindOf(listed);
             // A lagging member would store a request that is stale at once.
-            StoredRequest.baseKeys(write.kind(), target).forEach(base -> command.whenNonePutAfter(base, checked));
-            record.addBaseRevisions(StoredRequest.baseRevision(view, write.kind(), target))
+            StoredRequest.baseKeys(kind, target).forEach(base -> command.whenNonePutAfter(base, checked));
+            record.addBaseRevisions(StoredRequest.baseRevision(view, kind, target))
                     .getRequestBuilder()
-                    .addTargets(ReviewTarget.newBuilder()
-                            .setGroup(key.getGroup())
-                            .setName(key.getName())
-                            .setBaseVersion(baseVersion(view, target)));
+                    .addTargets(listed.toBuilder().setBaseVersion(baseVersion(view, kind, target)));
         }
         record.addAllWarnings(trial.lostProtection())
                 // Other warnings may quote content that the readers of the request must not see.
@@ -108,10 +125,10 @@ final class Submission implements Change<ReviewSubmitResponse> {
                 .setFromInterface(caller.recordedVia());
     }
 
-    private long baseVersion(KeyspaceView view, EntryName target) {
+    private static long baseVersion(KeyspaceView view, String kind, EntryName target) {
         return new ConfigKeyspaceReader(view)
                 .find(target)
-                .filter(head -> StaleRequests.baseRecord(write.kind()) == RecordKind.CONFIG && !head.getDeleted())
+                .filter(head -> StaleRequests.baseRecord(kind) == RecordKind.CONFIG && !head.getDeleted())
                 .map(ConfigRecord::getNewestVersion)
                 .orElse(0L);
     }
@@ -137,13 +154,17 @@ final class Submission implements Change<ReviewSubmitResponse> {
 
     @Override
     public ReviewSubmitResponse response(CommandResult result) {
-        StoredRequest stored = StoredRequest.lastReadBy(caller.namespace(), result);
+        return response(StoredRequest.lastReadBy(caller.namespace(), result), result.getRevision())
+                .addAllWithdrawn(withdrawn)
+                .build();
+    }
+
+    private ReviewSubmitResponse.Builder response(StoredRequest stored, long revision) {
         return ReviewSubmitResponse.newBuilder()
-                .setHeader(context.header(result.getRevision()))
+                .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
                 .addAllWarnings(Stream.concat(stored.record().getWarningsList().stream(), trial.warnings().stream())
                         .distinct()
-                        .toList())
-                .build();
+                        .toList());
     }
 }

@@ -24,6 +24,11 @@ public final class StaleRequests {
 
     private StaleRequests() {}
 
+    /** The kind of request that changes only this target. A request of the kind "apply" mixes entries and schemas. */
+    public static String kindOf(String kind, ReviewTarget target) {
+        return target.getSchema() ? "set_schema" : kind;
+    }
+
     /** The kind of record that holds the base of each target, for a {@link ChangeRequest#getKind kind} of request. */
     public static RecordKind baseRecord(String kind) {
         return switch (kind) {
@@ -56,11 +61,11 @@ public final class StaleRequests {
     private static ChangeRequestRecord mark(
             ChangeRequestRecord request, KeyspaceView view, String namespace, Set<EntryName> purged) {
         ChangeRequestRecord.Builder marked = request.toBuilder();
-        RecordKind base = baseRecord(request.getRequest().getKind());
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         // A closed request has no base revisions.
         for (int i = 0; i < request.getBaseRevisionsCount(); i++) {
             ReviewTarget target = request.getRequest().getTargets(i);
+            RecordKind base = baseRecord(kindOf(request.getRequest().getKind(), target));
             EntryName name = new EntryName(namespace, target.getGroup(), target.getName());
             if (request.getBaseRevisions(i) == 0
                     && purged.contains(name)

@@ -1,0 +1,7 @@
+/** The comparison of a source with a namespace. The server plans with it, and so does the command line for older members. */
+@Internal
+@NullMarked
+package dev.store.api.plan;
+
+import dev.store.api.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,12 @@
+package dev.store.cli.configuration;
+
+import picocli.CommandLine.Option;
+
+/** The option of a command that applies a plan of configuration. */
+final class ForceOption {
+    @Option(
+            names = "--force",
+            order = 24,
+            description = "Apply the changes even if they leave a placeholder or a Spring import without its target.")
+    boolean force;
+}

@@ -1,0 +1,169 @@
+package dev.store.server.service.configuration.plan;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.plan.PlanComparison;
+import dev.store.api.plan.PlanSource;
+import dev.store.api.plan.PlanSteps;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigPlanRequest;
+import dev.store.api.v1.ConfigPlanRequest.Mode;
+import dev.store.api.v1.ConfigPlanResponse;
+import dev.store.api.v1.ConfigPlanStep;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSource;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.Release;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
+import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Makes one plan: it compares, validates the resulting state as a single release, and orders the changes. It blocks. */
+final class Planner {
+    private static final String METHOD = ConfigGrpc.getPlanMethod().getFullMethodName();
+
+    private final ConfigContext context;
+    private final Caller caller;
+    private final ConfigPlanRequest options;
+    private final boolean draftsOnly;
+    private final PlanSource source;
+    private final ConfigPlanResponse.Builder summary = ConfigPlanResponse.newBuilder();
+
+    Planner(ConfigContext context, Caller caller, ConfigPlanRequest options, List<ConfigSource> parts) {
+        this.context = context;
+        this.caller = caller;
+        this.options = options;
+        ConfigSource.Builder whole = ConfigSource.newBuilder();
+        parts.forEach(whole::mergeFrom);
+        this.draftsOnly = whole.getDraftsOnly();
+        this.source = new PlanSource(validated(whole.build()), options.getPrune());
+    }
+
+    private ConfigSource validated(ConfigSource whole) {
+        Stream.of(whole.getDraftsList(), whole.getWithheldList())
+                .flatMap(List::stream)
+                .forEach(draft -> ConfigRequests.entry(caller.namespace(), draft.getKey()));
+        Stream.of(whole.getSelectedEntriesList(), whole.getNamedSecretsList())
+                .flatMap(List::stream)
+                .forEach(key -> ConfigRequests.entry(caller.namespace(), key));
+        Stream.<List<String>>of(whole.getScopeList(), whole.getSelectedGroupsList())
+                .flatMap(List::stream)
+                .forEach(group -> ConfigRequests.name("group", group));
+        for (ConfigDraft draft : whole.getDraftsList()) {
+            try {
+                ConfigRequests.draft(draft);
+            } catch (StoreException e) {
+                throw new StoreException(e.code(), PlanSource.name(draft.getKey()) + ": " + e.getMessage());
+            }
+        }
+        for (ConfigSchema schema : whole.getSchemasList()) {
+            EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), schema.getGroup(), schema.getName());
+            ConfigRequests.schema(schema.getSchema());
+            if (schema.getSchema().isEmpty()) {
+                throw new StoreException(
+                        ErrorCode.SCHEMA_MALFORMED, "schema of " + target + ": empty (expected: a JSON Schema)");
+            }
+        }
+        return whole;
+    }
+
+    MadePlan plan() {
+        long revision =
+                context.records().fresh(ReadOptions.getDefaultInstance()).join();
+        PlanComparison comparison;
+        try (KeyspaceView view = open(revision)) {
+            comparison = new PresentState(context, caller, source, new ConfigKeyspaceReader(view))
+                    .compare(draftsOnly, options.getMode() == Mode.MODE_COMPARE);
+        }
+        summary.setHeader(context.headers().at(revision))
+                .setPlanId(comparison.id(caller.namespace()))
+                .setUnchanged(comparison.unchanged());
+        List<ConfigPlanItem> items = comparison.items();
+        if (options.getMode() != Mode.MODE_COMPARE && items.stream().anyMatch(PlanSteps::isChange)) {
+            items = ordered(items, revision);
+        }
+        return new MadePlan(caller.namespace(), source, summary.build(), items, draftsOnly);
+    }
+
+    private List<ConfigPlanItem> ordered(List<ConfigPlanItem> items, long revision) {
+        ConfigApplyRequest all = PlanSteps.requests(source, items, 1)
+                .get(0)
+                .setForce(options.getForce())
+                .setAllowUnresolved(options.getAllowUnresolved())
+                .build();
+        Release release = mayWrite(all) ? new Release(context, caller, all) : null;
+        if (release != null) {
+            release.prepare().join();
+        }
+        try (KeyspaceView view = open(revision)) {
+            ReferenceCheck references = context.references().check(caller, view);
+            Map<EntryName, ConfigEntry> proposed = release == null ? Map.of() : release.validate(view, references);
+            Predicate<EntryName> ruled = options.getRequest() || options.getOverride()
+                    ? name -> options.getRequest()
+                    : context.approvalRules(view, caller.namespace())::covers;
+            PlanOrder order = new PlanOrder(caller.namespace(), source, items, ruled);
+            Prerequisites prerequisites =
+                    new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
+            List<ConfigPlanStep> steps = order.steps(release == null ? null : prerequisites, options.getForce());
+            summary.addAllSteps(steps);
+            if (release != null) {
+                summary.addAllWarnings(release.warnings());
+            }
+            requireFeatureLevel(steps);
+            return order.items(proposed);
+        }
+    }
+
+    /** A job that only detects drift should need no permission to write. Its plan is not validated. */
+    private boolean mayWrite(ConfigApplyRequest all) {
+        Stream<RequiredPermission> needed = ConfigPermissions.ofChanges(caller.namespace(), all);
+        if (options.getMode() != Mode.MODE_DRY_RUN) {
+            needed.forEach(permission -> context.authorizer().require(caller, METHOD, permission));
+            return true;
+        }
+        try {
+            needed.forEach(context.authorizer().permissions(caller)::require);
+            return true;
+        } catch (StoreException e) {
+            summary.addWarnings("the plan was not validated: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** The error is not one that clients retry, because the command line can submit such a plan in the older form. */
+    private void requireFeatureLevel(List<ConfigPlanStep> steps) {
+        if (steps.stream().anyMatch(ConfigPlanStep::getNeedsApproval)
+                && !context.plans().isReached().join()) {
+            throw new StoreException(
+                    ErrorCode.UNIMPLEMENTED,
+                    "a plan that needs approval needs feature level " + FeatureLevel.PLANS
+                            + "; finish the upgrade, or use the command line");
+        }
+    }
+
+    private KeyspaceView open(long revision) {
+        return context.records()
+                .reads()
+                .open(ReadOptions.newBuilder()
+                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                        .setAtLeastRevision(revision)
+                        .build())
+                .join();
+    }
+}

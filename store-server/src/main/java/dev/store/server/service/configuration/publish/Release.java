@@ -1,0 +1,289 @@
+package dev.store.server.service.configuration.publish;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigApplyResponse;
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.ConfigSchemaChange;
+import dev.store.api.v1.ConfigSetSchemaRequest;
+import dev.store.api.v1.ConfigViolation;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
+import dev.store.server.service.configuration.reference.BrokenReference;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.schema.AttachedSchema;
+import dev.store.server.service.configuration.schema.JsonSchema;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import io.grpc.MethodDescriptor;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Changes schemas, publishes entries and deletes entries in one transaction, after validating the state that results. The
+ * planner validates a whole plan with the same code, so a plan and its steps cannot disagree.
+ */
+public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResponse> {
+    /** An error must fit into gRPC's trailers. */
+    private static final int NAMED_REFERENCES = 5;
+
+    private static final int MAX_WARNINGS = 100;
+
+    private static final ConfigEntry DELETED =
+            ConfigEntry.newBuilder().setDeleted(true).build();
+
+    private final ConfigContext context;
+    private final Caller caller;
+    private final ConfigApplyRequest request;
+    private final List<EntryName> published;
+    private final List<EntryName> deleted;
+    private final Set<EntryName> entries = new HashSet<>();
+    private final Map<EntryName, ConfigSchemaChange> schemas = new LinkedHashMap<>();
+    private final Publication publication;
+    private final ConfigDeletionChange deletion;
+    private final Set<String> schemaWarnings = new ConcurrentSkipListSet<>();
+
+    /** The references that the latest attempt breaks. */
+    private volatile List<String> broken = List.of();
+
+    public Release(ConfigContext context, Caller caller, ConfigApplyRequest request) {
+        this.context = context;
+        this.caller = caller;
+        this.request = request;
+        ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
+        List<Publication.Item> drafts = ConfigWrites.drafts(caller, request.getDraftsList());
+        List<ConfigDeletionChange.Item> deletions = ConfigWrites.deletions(caller, request.getDeletionsList());
+        published = drafts.stream().map(Publication.Item::name).toList();
+        deleted = deletions.stream().map(ConfigDeletionChange.Item::name).toList();
+        List<EntryName> all =
+                Stream.concat(published.stream(), deleted.stream()).toList();
+        ConfigRequests.distinct("entries", all);
+        entries.addAll(all);
+        publication = new Publication(
+                context,
+                new Publication.Request(
+                        drafts,
+                        ConfigCause.CONFIG_CAUSE_PUBLISH,
+                        0,
+                        request.getAuthor(),
+                        request.getComment(),
+                        caller,
+                        /* force= */ false,
+                        /* allowUnknownServices= */ true),
+                request.getKeepProtection());
+        publication.assume(readSchemas());
+        ConfigEntry attribution = ConfigEntry.newBuilder()
+                .setAuthor(request.getAuthor())
+                .setComment(request.getComment())
+                .build();
+        deletion = new ConfigDeletionChange(caller, context, deletions, attribution, request.getKeepProtection());
+    }
+
+    private AssumedSchemas readSchemas() {
+        Map<EntryName, AttachedSchema> assumed = new HashMap<>();
+        for (ConfigSchemaChange change : request.getSchemasList()) {
+            EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), change.getGroup(), change.getName());
+            ConfigRequests.schema(change.getSchema());
+            if (schemas.put(target, change) != null) {
+                throw ConfigRequests.invalid("schemas", target.toString(), "each schema at most once");
+            }
+            assumed.put(target, new AttachedSchema(target, change.getSchema()));
+        }
+        return new AssumedSchemas(assumed);
+    }
+
+    /** Completes when everything is known that {@link #validate} needs. */
+    public CompletableFuture<?> prepare() {
+        return publication.prepare();
+    }
+
+    /**
+     * Runs all checks without planning a write, and returns the new versions and deletions. It may block.
+     *
+     * @param references a check on the same view
+     */
+    public Map<EntryName, ConfigEntry> validate(KeyspaceView view, ReferenceCheck references) {
+        RecordCommand unused = RecordCommand.by(caller);
+        writeSchemas(unused, view);
+        Map<EntryName, ConfigEntry> proposed = publication.versions();
+        publication.checkTogether(proposed, unused, view.revision());
+        deletion.write(unused, false);
+        deleted.forEach(name -> proposed.put(name, DELETED));
+        checkReferences(references, proposed);
+        return proposed;
+    }
+
+    @Override
+    public CompletableFuture<Plan<ConfigApplyResponse>> plan(long revision) {
+        return prepare()
+                .thenCompose(known -> context.cleanup().isReached())
+                .thenCompose(known -> context.expiry().oldestToKeep(published))
+                .thenCompose(young -> read(revision, view -> write(view, revision, young)))
+                // The references are checked last and at a newer revision, which shortens the time in which
+                // any other write in the namespace forces another attempt.
+                .thenCompose(written -> context.records()
+                        .fresh(atLeast(revision))
+                        .thenCompose(indexed -> read(indexed, view -> finish(written, view, indexed))));
+    }
+
+    /** @param changed the entries that the command changes */
+    private record Written(RecordCommand command, Map<EntryName, ConfigEntry> changed) {}
+
+    private Written write(KeyspaceView view, long revision, Map<EntryName, Long> young) {
+        RecordCommand command = RecordCommand.by(caller);
+        writeSchemas(command, view);
+        Map<EntryName, ConfigEntry> changed = publication.write(command, publication.versions(), revision, young);
+        deletion.write(command, context.cleanup().isKnownReached());
+        deleted.forEach(name -> changed.put(name, DELETED));
+        return new Written(command, changed);
+    }
+
+    /** @param indexed the index of references shows at least this revision */
+    private Plan<ConfigApplyResponse> finish(Written written, KeyspaceView view, long indexed) {
+        if (written.changed.isEmpty() && schemas.isEmpty()) {
+            return Plan.unchanged(response(indexed, publication.unchangedOutcomes()));
+        }
+        ReferenceCheck references = context.references().check(caller, view);
+        checkReferences(references, written.changed);
+        references.guard(written.command);
+        if (written.changed.keySet().stream().anyMatch(name -> !isNew(name))) {
+            // Any entry of the namespace could begin to use what this release replaces or deletes.
+            written.command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG), indexed);
+        }
+        return Plan.of(written.command);
+    }
+
+    private void writeSchemas(RecordCommand command, KeyspaceView view) {
+        ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+        schemas.forEach((target, change) -> {
+            if (change.hasExpectedRevision()) {
+                new SchemaChanges(context).requireRevision(command, target, change.getExpectedRevision());
+            }
+            if (change.getSchema().isEmpty()) {
+                command.delete(target.key(RecordKind.CONFIG_SCHEMA));
+                return;
+            }
+            List<ConfigViolation> violations = new SchemaViolations(
+                            context, caller, stored, compile(target, change.getSchema()), schemaWarnings)
+                    .of(target, entries);
+            if (!violations.isEmpty()) {
+                throw SchemaViolations.refusal(violations, "content that satisfies the new schema of " + target);
+            }
+            SchemaChanges.attach(
+                    command, target, change.getSchema(), request.getAuthor(), request.getComment(), stored.revision());
+        });
+    }
+
+    private static JsonSchema compile(EntryName target, ByteString schema) {
+        try {
+            return JsonSchema.compile(schema);
+        } catch (StoreException e) {
+            throw new StoreException(e.code(), "schema of " + target + ": " + e.getMessage(), e.details(), e);
+        }
+    }
+
+    private void checkReferences(ReferenceCheck references, Map<EntryName, ConfigEntry> proposed) {
+        List<BrokenReference> all = references.broken(proposed);
+        List<String> refused = all.stream()
+                .filter(one -> one.certain() && !(request.getAllowUnresolved() && isNew(one.entry())))
+                .map(BrokenReference::message)
+                .toList();
+        if (!refused.isEmpty() && !request.getForce()) {
+            throw new StoreException(
+                    ErrorCode.PLACEHOLDER_UNRESOLVED,
+                    "the change would break references: " + String.join("; ", shortened(refused, NAMED_REFERENCES))
+                            + "; provide the missing values first, or force the change (--force)");
+        }
+        broken = shortened(all.stream().map(BrokenReference::message).toList(), MAX_WARNINGS / 4);
+    }
+
+    private boolean isNew(EntryName name) {
+        return context.view().entry(name) == null;
+    }
+
+    private static List<String> shortened(List<String> all, int limit) {
+        return all.size() <= limit
+                ? all
+                : Stream.concat(all.stream().limit(limit - 1L), Stream.of("and " + (all.size() - limit + 1) + " more"))
+                        .toList();
+    }
+
+    private <T> CompletableFuture<T> read(long revision, Function<KeyspaceView, T> read) {
+        return context.records().reads().large(atLeast(revision), read);
+    }
+
+    private static ReadOptions atLeast(long revision) {
+        return ReadOptions.newBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .setAtLeastRevision(revision)
+                .build();
+    }
+
+    @Override
+    public List<String> lostProtection() {
+        return Stream.of(publication.lostProtection(), deletion.lostProtection())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** The warnings of the latest attempt or validation, the most serious first. */
+    @Override
+    public List<String> warnings() {
+        return shortened(
+                Stream.of(broken, lostProtection(), publication.warnings(), schemaWarnings)
+                        .flatMap(Collection::stream)
+                        .toList(),
+                MAX_WARNINGS);
+    }
+
+    @Override
+    public ConfigApplyResponse response(CommandResult result) {
+        // These responses log the protection that was removed.
+        publication.response(result);
+        deletion.response(result);
+        schemas.forEach((target, change) -> auditSchema(target, change, result.getRevision()));
+        return response(result.getRevision(), Publication.outcomes(result));
+    }
+
+    private ConfigApplyResponse response(long revision, List<ConfigOutcome> outcomes) {
+        return ConfigApplyResponse.newBuilder()
+                .setHeader(context.headers().at(revision))
+                .addAllOutcomes(outcomes)
+                .addAllWarnings(warnings())
+                .build();
+    }
+
+    /** The change of a schema is an administrative action, which is audited even where writes are not. */
+    private void auditSchema(EntryName target, ConfigSchemaChange change, long revision) {
+        MethodDescriptor<?, ?> method =
+                change.getSchema().isEmpty() ? ConfigGrpc.getDeleteSchemaMethod() : ConfigGrpc.getSetSchemaMethod();
+        ConfigSetSchemaRequest named = ConfigSetSchemaRequest.newBuilder()
+                .setNamespace(target.namespace())
+                .setGroup(target.group())
+                .setName(target.name())
+                .build();
+        context.authorizer().recordAdminAction(caller, method.getFullMethodName(), named, revision);
+    }
+}
