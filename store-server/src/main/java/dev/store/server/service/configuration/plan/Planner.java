@@ -68,6 +68,9 @@ final class Planner {
         for (ConfigDraft draft : whole.getDraftsList()) {
             try {
                 ConfigRequests.draft(draft);
+                if (draft.getPlain()) {
+                    throw ConfigRequests.invalid("plain", "true", "false in a plan; publish that entry by itself");
+                }
             } catch (StoreException e) {
                 throw new StoreException(e.code(), PlanSource.name(draft.getKey()) + ": " + e.getMessage());
             }

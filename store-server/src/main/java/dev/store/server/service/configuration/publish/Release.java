@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -250,12 +251,12 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
 
     /** The warnings of the latest attempt or validation, the most serious first. */
     @Override
-    public List<String> warnings() {
-        return shortened(
+    public Set<String> warnings() {
+        return new LinkedHashSet<>(shortened(
                 Stream.of(broken, lostProtection(), publication.warnings(), schemaWarnings)
                         .flatMap(Collection::stream)
                         .toList(),
-                MAX_WARNINGS);
+                MAX_WARNINGS));
     }
 
     @Override
