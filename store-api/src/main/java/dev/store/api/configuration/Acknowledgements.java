@@ -1,6 +1,7 @@
 package dev.store.api.configuration;
 
 import dev.store.api.v1.ConfigAck;
+import dev.store.api.v1.ConfigEntry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,16 +10,42 @@ import java.util.Set;
 
 /** The versions that a listener has accepted and rejected, which each new stream must report again. Not thread-safe. */
 final class Acknowledgements {
-    private final Map<ConfigName, Long> running = new HashMap<>();
+    private static final String WITHHELD =
+            "rejected; the reason is withheld because this subscriber reads secret entries (see its own log)";
+
+    private final Map<ConfigName, ConfigAck> running = new HashMap<>();
     private final Map<ConfigName, String> failures = new HashMap<>();
     /** The entries that were reported on the current stream. */
     private final Set<ConfigName> reported = new HashSet<>();
+
+    /** Whether an error could quote a secret, also an error about another entry. Older members do not withhold all of them. */
+    private boolean withholds;
+
+    /** Notes a version that the listener gets. Unless it is resolved, the listener may resolve it with a read. */
+    void delivered(ConfigVersion version, boolean resolved) {
+        withholds = withholds
+                || version.secret()
+                || (!resolved && !Placeholders.in(version.text()).isEmpty());
+    }
+
+    boolean withholds() {
+        return withholds;
+    }
+
+    static ConfigAck of(ConfigEntry delivery, String failure) {
+        return ConfigAck.newBuilder()
+                .setKey(delivery.getKey())
+                .setVersion(delivery.getVersion())
+                .setResolution(delivery.getResolution())
+                .setFailure(failure)
+                .build();
+    }
 
     /** Records the outcome of a version. The failure is empty if the listener accepted it. */
     void record(ConfigVersion version, String failure) {
         if (failure.isEmpty()) {
             failures.remove(version.name());
-            running.compute(version.name(), (name, before) -> version.deleted() ? null : version.number());
+            running.compute(version.name(), (name, before) -> version.deleted() ? null : of(version.toProto(), ""));
         } else {
             failures.put(version.name(), failure);
         }
@@ -44,15 +71,9 @@ final class Acknowledgements {
 
     /** Returns the messages for an outcome. The running version precedes a rejection if the member does not know it. */
     List<ConfigAck> report(ConfigVersion version, String failure) {
-        ConfigAck ack = ConfigAck.newBuilder()
-                .setKey(version.name().toKey())
-                .setVersion(version.number())
-                .setFailure(failure)
-                .build();
-        Long accepted = running.get(version.name());
+        ConfigAck ack = of(version.toProto(), withholds && !failure.isEmpty() ? WITHHELD : failure);
+        ConfigAck accepted = running.get(version.name());
         boolean first = reported.add(version.name());
-        return first && accepted != null && !failure.isEmpty()
-                ? List.of(ack.toBuilder().setVersion(accepted).clearFailure().build(), ack)
-                : List.of(ack);
+        return first && accepted != null && !failure.isEmpty() ? List.of(accepted, ack) : List.of(ack);
     }
 }

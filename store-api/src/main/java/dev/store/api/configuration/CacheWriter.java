@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -84,17 +85,21 @@ final class CacheWriter {
         return next;
     }
 
-    /** Returns all intact versions. */
-    List<ConfigVersion> read() {
+    Optional<ConfigVersion> read(ConfigName name) {
+        return finished.isDone() ? Optional.empty() : cache.read(name);
+    }
+
+    /** Returns all intact versions in the cache from which a subscription starts. */
+    List<ConfigVersion> read(ConfigSubscription subscription) {
         List<ConfigVersion> versions = new ArrayList<>();
-        guarded(() -> versions.addAll(cache.read()));
+        guarded(() -> versions.addAll(cache.source(subscription).read()));
         return versions;
     }
 
     /** Returns whether an earlier run has saved all entries of the subscription. */
     boolean isComplete(ConfigSubscription subscription) {
         try {
-            return !finished.isDone() && cache.isComplete(subscription);
+            return !finished.isDone() && cache.source(subscription).isComplete(subscription);
         } catch (UncheckedIOException e) {
             failures.accept(e);
             return false;

@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,48 @@ final class ConfigCache {
     /** A unique suffix for temporary files, so that instances that share a directory do not mix their writes. */
     private final String partSuffix = "." + ProcessHandle.current().pid() + "-" + WRITERS.incrementAndGet() + ".part";
 
+    /** For a cache of resolved entries, the cache of stored entries in the same directory. */
+    private final @Nullable ConfigCache unresolved;
+
     ConfigCache(Path directory, String namespace, boolean withSecrets) {
+        this(directory, namespace, withSecrets, null);
+    }
+
+    /** Resolved entries have a directory of their own, so that no subscriber takes one form for the other. */
+    static ConfigCache resolved(Path directory, String namespace, boolean withSecrets) {
+        return new ConfigCache(
+                directory.resolve(".resolved"),
+                namespace,
+                withSecrets,
+                new ConfigCache(directory, namespace, withSecrets));
+    }
+
+    private ConfigCache(Path directory, String namespace, boolean withSecrets, @Nullable ConfigCache unresolved) {
+        this.unresolved = unresolved;
         this.withSecrets = withSecrets;
         this.directory = directory.resolve(namespace.isEmpty() ? "default" : namespace);
         this.markers = new CacheMarkers(this.directory);
+    }
+
+    /**
+     * The cache from which a subscription starts. Until a resolved subscription has saved anything, the stored entries of an
+     * earlier run serve too, if resolving would not change them.
+     */
+    ConfigCache source(ConfigSubscription subscription) {
+        return unresolved != null
+                        && !markers.cover(subscription)
+                        && names().stream().noneMatch(name -> CacheMarkers.follows(subscription, name))
+                        && unresolved.read().stream()
+                                .noneMatch(version -> CacheMarkers.follows(subscription, version.name())
+                                        && version.text().contains("${"))
+                ? unresolved
+                : this;
+    }
+
+    /** Returns the version of an entry, marked as stale, if its file is intact. */
+    Optional<ConfigVersion> read(ConfigName name) {
+        return Optional.ofNullable(readable(file(name)))
+                .filter(version -> version.name().equals(name));
     }
 
     /** Records that a first run has begun to write, so that its files do not count as complete. */

@@ -12,6 +12,17 @@ public interface ConfigListener {
     /** Receives a version of an entry: first the current one, then each new one in order. */
     void onChange(ConfigChange change);
 
+    /**
+     * The placeholders of an entry in a {@linkplain ConfigPlan#resolved resolved} subscription cannot be replaced. The last
+     * delivered version stays in effect. If there is none, the entry has failed to load; it is not absent.
+     *
+     * @param cause has the code PLACEHOLDER_UNRESOLVED or PERMISSION_DENIED
+     */
+    default void onUnresolved(ConfigName name, StoreException cause) {}
+
+    /** The error of {@link #onUnresolved} is over. If the entry has changed, {@link #onChange} was called first. */
+    default void onResolved(ConfigName name) {}
+
     /** Called when the initial state has been delivered, and again after each reconnection. */
     default void onInStep() {}
 

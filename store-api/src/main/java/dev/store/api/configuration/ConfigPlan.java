@@ -59,6 +59,17 @@ public final class ConfigPlan {
     }
 
     /**
+     * Replaces the placeholders in the entries, with this subscriber's permissions and canary versions. An entry is delivered
+     * again whenever an entry that it uses changes, with the same number and another {@linkplain ConfigVersion#resolution
+     * resolution}. Versions that are replaced in quick succession may be skipped. A result that uses a secret is secret.
+     *
+     * @see ConfigListener#onUnresolved
+     */
+    public ConfigPlan resolved() {
+        return with(subscription.toBuilder().setResolve(true));
+    }
+
+    /**
      * Caches the delivered versions in this directory, and starts from the cache if no member responds in time. An
      * instance can then start while the whole cluster is down. Use one directory per instance. The cache is used only
      * if an earlier run has saved all subscribed entries; until then, the subscription waits for the cluster.
@@ -96,9 +107,15 @@ public final class ConfigPlan {
                 calls,
                 subscription.toBuilder().setNamespace(calls.namespace()).build(),
                 listener,
-                cache == null ? null : new ConfigCache(cache, calls.namespace(), cacheSecrets));
+                cache == null ? null : cache(cache));
         subscriber.begin(cacheAfter);
         return subscriber;
+    }
+
+    private ConfigCache cache(Path directory) {
+        return subscription.getResolve()
+                ? ConfigCache.resolved(directory, calls.namespace(), cacheSecrets)
+                : new ConfigCache(directory, calls.namespace(), cacheSecrets);
     }
 
     /**

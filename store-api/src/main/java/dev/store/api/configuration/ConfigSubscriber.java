@@ -6,14 +6,11 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ConfigAck;
-import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,9 +31,6 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final ConfigListener listener;
     private final @Nullable CacheWriter files;
     private final OpenCaches.@Nullable Cache openCache;
-
-    /** Whether a {@link StagedConfig} decides what is acknowledged and cached. */
-    private final boolean staged;
 
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
@@ -70,31 +64,19 @@ public final class ConfigSubscriber implements AutoCloseable {
     /** The thread that is running a task, and so may be in the listener. */
     private volatile @Nullable Thread taskThread;
 
-    // Only touched by the tasks, one at a time.
-    private final Map<ConfigName, ConfigVersion> delivered = new HashMap<>();
-    private final Acknowledgements acknowledgements = new Acknowledgements();
-    private final RecentDeletions deletions = new RecentDeletions();
-    /** Versions from the cache or an earlier stream that the cluster has not confirmed yet. */
-    private final Map<ConfigName, ConfigVersion> unconfirmed = new HashMap<>();
-
-    /** Whether a member has ever sent a complete snapshot. */
-    private boolean resumes;
-    /** Whether the current stream has sent its snapshot. A member may refuse an earlier acknowledgement. */
-    private boolean streamInStep;
-
-    /** Whether entries that the cluster no longer has were removed from the cache. */
-    private boolean swept;
+    /** Only touched by the tasks, one at a time. */
+    private final DeliveredVersions versions;
 
     ConfigSubscriber(
             Calls calls, ConfigSubscription subscription, ConfigListener listener, @Nullable ConfigCache cache) {
         this.calls = calls;
         this.subscription = subscription;
         this.listener = listener;
-        this.staged = listener instanceof StagedConfig.Receiver;
         this.files = cache == null
                 ? null
                 : new CacheWriter(cache, failure -> notice(() -> listener.onCacheFailure(failure)));
         this.openCache = files == null ? null : new OpenCaches.Cache(this::flush, files.finished());
+        this.versions = new DeliveredVersions(subscription, listener, files, begun, this::enqueue, this::send);
     }
 
     void begin(Duration cacheAfter) {
@@ -103,7 +85,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         }
         enqueue(this::connect);
         if (files != null) {
-            calls.after(cacheAfter, () -> enqueue(this::beginFromCache));
+            calls.after(cacheAfter, () -> enqueue(versions::beginFromCache));
         }
     }
 
@@ -225,7 +207,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     /**
      * Runs a listener callback that has no acknowledgement. Exceptions go to the thread's uncaught exception handler.
      */
-    private static void notice(Runnable call) {
+    static void notice(Runnable call) {
         try {
             call.run();
         } catch (RuntimeException | Error e) {
@@ -236,13 +218,7 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     private void connect() {
         // Whichever member responds, the state must be at least as new as what this client has seen or written.
-        ConfigSubscription start = ResumeRequest.build(
-                subscription.toBuilder()
-                        .setAtLeastRevision(calls.seen())
-                        .setSerializable(resumes)
-                        .build(),
-                delivered,
-                unconfirmed);
+        ConfigSubscription start = versions.resume(calls.seen());
         int number;
         Calls.Stream<ConfigSubscribeRequest> before;
         synchronized (this) {
@@ -256,12 +232,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         if (before != null) {
             before.cancel();
         }
-        acknowledgements.streamStarted();
-        streamInStep = false;
-        Calls.Stream<ConfigSubscribeRequest> opened = calls.subscribe(
-                ConfigGrpc.getSubscribeMethod(),
-                ConfigSubscribeRequest.newBuilder().setStart(start).build(),
-                new Incoming(number));
+        Calls.Stream<ConfigSubscribeRequest> opened = ResolvingStream.open(calls, start, new Incoming(number));
         boolean late;
         synchronized (this) {
             late = closed;
@@ -342,152 +313,28 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     private void take(ConfigSubscribeResponse message) {
         calls.saw(message.getHeader().getRevision());
-        for (dev.store.api.v1.ConfigChange change : message.getChangesList()) {
-            ConfigVersion version = new ConfigVersion(CompressedEntries.entry(change), false);
-            ConfigVersion earlier = unconfirmed.remove(version.name());
-            ConfigVersion known = delivered.get(version.name());
-            ConfigVersion before = known != null ? known : earlier;
-            if (before != null && before.number() == version.number() && !before.stale()) {
-                delivered.put(version.name(), before);
-                continue;
-            }
-            if (version.number() == 0) {
-                delivered.remove(version.name());
-                if (before == null || before.deleted()) {
-                    continue;
-                }
-            } else {
-                delivered.put(version.name(), version);
-            }
-            String failure = notifyChange(new ConfigChange(version, before, ConfigChange.kind(change.getKind())));
-            if (!staged) {
-                keep(version, failure);
-                acknowledge(version, failure);
-            }
-            deletions.record(version, this::forget);
-        }
-        if (message.getInStep()) {
-            inStep();
-        }
+        versions.take(message);
     }
 
-    private void forget(ConfigName deleted) {
-        if (!subscription.getEntriesList().contains(deleted.toKey())) {
-            delivered.remove(deleted);
-            acknowledgements.forget(deleted);
-        }
-    }
-
-    private void inStep() {
-        // Report the deletion of entries that were delivered earlier but no longer exist in the cluster.
-        new HashMap<>(unconfirmed).forEach((name, version) -> {
-            unconfirmed.remove(name);
-            ConfigVersion gone = new ConfigVersion(
-                    ConfigEntry.newBuilder()
-                            .setKey(name.toKey())
-                            .setDeleted(true)
-                            .build(),
-                    false);
-            String failure = notifyChange(new ConfigChange(gone, version, ConfigChange.Kind.NEXT));
-            if (!staged) {
-                keep(gone, failure);
-            }
-            deletions.record(gone, this::forget);
-        });
-        resumes = true;
-        streamInStep = true;
-        if (staged) {
-            notice(listener::onInStep);
-            begun.complete(null);
-            return;
-        }
-        if (!swept && files != null) {
-            swept = true;
-            files.sweep(name -> follows(name) && !delivered.containsKey(name));
-            files.complete(subscription);
-        }
-        // A new member does not know yet which versions this instance runs.
-        delivered.forEach((name, version) -> {
-            if (!acknowledgements.isReported(name)) {
-                acknowledge(version, acknowledgements.lastFailure(name));
-            }
-        });
-        begun.complete(null);
-        notice(listener::onInStep);
-        enqueue(this::writeFiles);
-    }
-
-    /** Writes pending cache files in batches, interleaved with other tasks. */
-    private void writeFiles() {
-        if (files != null && files.writeSome()) {
-            enqueue(this::writeFiles);
-        }
-    }
-
-    /** Calls the listener. Returns the text of its exception, or an empty string on success. */
-    private String notifyChange(ConfigChange change) {
-        try {
-            listener.onChange(change);
-            return "";
-        } catch (RuntimeException | Error e) {
-            return FailureText.of(e.toString());
-        } finally {
-            // Clear the interrupt flag, which would otherwise close the next cache file while it is being written.
-            boolean unused = Thread.interrupted();
-        }
-    }
-
-    private void keep(ConfigVersion version, String failure) {
-        acknowledgements.record(version, failure);
-        if (files != null && failure.isEmpty() && files.keep(version) && begun.isDone()) {
-            enqueue(this::writeFiles);
-        }
-    }
-
-    private void acknowledge(ConfigVersion version, String failure) {
+    private void send(ConfigAck ack) {
         Calls.Stream<ConfigSubscribeRequest> open;
         synchronized (this) {
             open = stream;
         }
-        if (open != null && version.number() > 0) {
-            for (ConfigAck ack : acknowledgements.report(version, failure)) {
-                open.send(ConfigSubscribeRequest.newBuilder().setAck(ack).build());
-            }
+        if (open != null) {
+            open.send(ConfigSubscribeRequest.newBuilder().setAck(ack).build());
         }
     }
 
     /** Reports the outcome of a staged version, if the member can take it now. Runs on the listener's thread. */
     void report(ConfigVersion version, String failure) {
-        if (streamInStep && delivered.containsKey(version.name())) {
-            acknowledge(version, failure);
-        }
+        versions.report(version, failure);
     }
 
     /** Makes these staged versions the content of the cache. Runs on the listener's thread. */
-    void save(Map<ConfigName, ConfigVersion> versions) {
+    void save(Map<ConfigName, ConfigVersion> accepted) {
         if (files != null) {
-            files.replace(subscription, versions);
+            files.replace(subscription, accepted);
         }
-    }
-
-    private boolean follows(ConfigName name) {
-        return CacheMarkers.follows(subscription, name);
-    }
-
-    private void beginFromCache() {
-        if (begun.isDone() || files == null || !files.isComplete(subscription)) {
-            return;
-        }
-        for (ConfigVersion version : files.read()) {
-            if (follows(version.name()) && !delivered.containsKey(version.name())) {
-                // Not recorded as known, so that the cluster still sends its current state.
-                unconfirmed.put(version.name(), version);
-                String failure = notifyChange(new ConfigChange(version, null, ConfigChange.Kind.CACHED));
-                if (!staged) {
-                    acknowledgements.record(version, failure);
-                }
-            }
-        }
-        begun.complete(null);
     }
 }

@@ -37,6 +37,26 @@ public final class ConfigVersion {
         return entry.getVersion();
     }
 
+    /**
+     * Identifies the versions of the entries that the placeholders used. It is opaque, and empty unless this version was
+     * {@linkplain ConfigPlan#resolved resolved} and used another entry.
+     */
+    public String resolution() {
+        return entry.getResolution();
+    }
+
+    /** Whether a placeholder used a canary version of another entry. */
+    public boolean usesGray() {
+        return entry.getUsesGray();
+    }
+
+    /** With an older member, the client makes up the resolution, and may read the content a moment later. */
+    boolean isSameDelivery(ConfigVersion other) {
+        return number() == other.number()
+                && resolution().equals(other.resolution())
+                && (resolution().isEmpty() || entry.getChecksum().equals(other.entry.getChecksum()));
+    }
+
     /** The format of the content. */
     public ConfigFormat format() {
         return ConfigFormat.of(ConfigTypes.of(entry));

@@ -9,7 +9,7 @@ import dev.store.api.v1.ConfigInstance;
 public final class Identity {
     private final ConfigInstance instance;
 
-    private Identity(ConfigInstance instance) {
+    Identity(ConfigInstance instance) {
         this.instance = instance;
     }
 

@@ -39,6 +39,7 @@ public final class LiveConfig implements AutoCloseable {
     }
 
     private final Map<ConfigName, ConfigVersion> versions = new ConcurrentHashMap<>();
+    private final Map<ConfigName, StoreException> unresolved = new ConcurrentHashMap<>();
     private final List<ConfigListener> listeners = new CopyOnWriteArrayList<>();
     private final ConfigSubscriber subscriber;
     /** Why the subscription closed; null while it is open. Guarded by {@code listeners}. */
@@ -60,6 +61,18 @@ public final class LiveConfig implements AutoCloseable {
         @Override
         public void onChange(ConfigChange change) {
             changed(change);
+        }
+
+        @Override
+        public void onUnresolved(ConfigName name, StoreException cause) {
+            unresolved.put(name, cause);
+            notifyListeners(listener -> listener.onUnresolved(name, cause));
+        }
+
+        @Override
+        public void onResolved(ConfigName name) {
+            unresolved.remove(name);
+            notifyListeners(listener -> listener.onResolved(name));
         }
 
         @Override
@@ -147,9 +160,21 @@ public final class LiveConfig implements AutoCloseable {
     /**
      * Typed access to an entry. If the entry does not exist or has not arrived yet, it has no values and the defaults
      * apply. Use {@link #version} to check whether it exists.
+     *
+     * @throws StoreException if the entry is {@linkplain #unresolved unresolved} and has no earlier version
      */
     public ConfigValues values(String entry) {
-        return version(entry).map(ConfigVersion::values).orElse(ConfigValues.NONE);
+        StoreException cause = unresolved(entry).orElse(null);
+        Optional<ConfigVersion> version = version(entry);
+        if (cause != null && version.isEmpty()) {
+            throw new StoreException(cause.code(), String.valueOf(cause.getMessage()), Map.of(), cause);
+        }
+        return version.map(ConfigVersion::values).orElse(ConfigValues.NONE);
+    }
+
+    /** Why the placeholders of an entry cannot be replaced now; empty if they can. Its last good version stays in effect. */
+    public Optional<StoreException> unresolved(String entry) {
+        return Optional.ofNullable(unresolved.get(ConfigName.of(entry)));
     }
 
     /**

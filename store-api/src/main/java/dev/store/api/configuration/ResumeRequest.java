@@ -37,8 +37,10 @@ final class ResumeRequest {
     private static ConfigSubscription resumed(
             ConfigSubscription subscription, Map<ConfigName, ConfigVersion> delivered) {
         ConfigSubscription.Builder start = subscription.toBuilder().setAcceptGzip(true);
-        delivered.forEach((name, version) ->
-                start.addKnown(ConfigKnown.newBuilder().setKey(name.toKey()).setVersion(version.number())));
+        delivered.forEach((name, version) -> start.addKnown(ConfigKnown.newBuilder()
+                .setKey(name.toKey())
+                .setVersion(version.number())
+                .setResolution(version.resolution())));
         return start.build();
     }
 

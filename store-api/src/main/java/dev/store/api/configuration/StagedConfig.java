@@ -19,11 +19,9 @@ public final class StagedConfig implements AutoCloseable {
     private final Runnable onChange;
     private final ConfigSubscriber subscriber;
 
+    /** Replaced after each whole message, so that it never has half of a revision. */
     @GuardedBy("this")
-    private final Map<ConfigName, ConfigVersion> newest = new HashMap<>();
-
-    @GuardedBy("this")
-    private boolean confirmed;
+    private Snapshot newest = new Snapshot(Map.of(), false, Map.of());
 
     /** Whether a snapshot has been taken. Earlier changes outdate nothing. */
     @GuardedBy("this")
@@ -43,8 +41,11 @@ public final class StagedConfig implements AutoCloseable {
      *
      * @param versions the newest version of each entry, which may be a deletion
      * @param confirmed whether they come from the cluster; otherwise they come from the cache, or have not arrived
+     * @param unresolved the entries whose placeholders cannot be replaced; {@code versions} has their last good version, if
+     *     any. The member has already recorded this as a rejection.
      */
-    public record Snapshot(Map<ConfigName, ConfigVersion> versions, boolean confirmed) {
+    public record Snapshot(
+            Map<ConfigName, ConfigVersion> versions, boolean confirmed, Map<ConfigName, StoreException> unresolved) {
         /** Returns the version of an entry, if the entry exists. */
         public Optional<ConfigVersion> version(String entry) {
             return Optional.ofNullable(versions.get(ConfigName.of(entry))).filter(version -> !version.deleted());
@@ -58,27 +59,53 @@ public final class StagedConfig implements AutoCloseable {
 
     /** Collects the delivered versions. */
     final class Receiver implements ConfigListener {
+        private final Map<ConfigName, ConfigVersion> versions = new HashMap<>();
+        private final Map<ConfigName, StoreException> unresolved = new HashMap<>();
+        private boolean confirmed;
+        private boolean changed;
+
         @Override
         public void onChange(ConfigChange change) {
-            boolean outdates;
-            synchronized (StagedConfig.this) {
-                newest.put(change.name(), change.version());
-                outdates = observed;
-            }
-            if (outdates) {
-                onChange.run();
+            versions.put(change.name(), change.version());
+            changed = true;
+        }
+
+        @Override
+        public void onUnresolved(ConfigName name, StoreException cause) {
+            unresolved.put(name, cause);
+            changed = true;
+        }
+
+        @Override
+        public void onResolved(ConfigName name) {
+            unresolved.remove(name);
+            changed = true;
+            ConfigVersion accepted = running.get(name);
+            if (accepted != null && tried.isEmpty()) {
+                subscriber.report(accepted, "");
             }
         }
 
         @Override
         public void onInStep() {
-            boolean outdates;
-            synchronized (StagedConfig.this) {
-                outdates = observed && !confirmed;
-                confirmed = true;
-            }
+            changed |= !confirmed;
+            confirmed = true;
             // A new member does not know yet which versions this instance runs.
             report();
+            publish();
+        }
+
+        /** Makes the changes since the last call visible. */
+        void publish() {
+            if (!changed) {
+                return;
+            }
+            changed = false;
+            boolean outdates;
+            synchronized (StagedConfig.this) {
+                newest = new Snapshot(Map.copyOf(versions), confirmed, Map.copyOf(unresolved));
+                outdates = observed;
+            }
             if (outdates) {
                 onChange.run();
             }
@@ -118,14 +145,18 @@ public final class StagedConfig implements AutoCloseable {
     /** Returns the newest versions. */
     public synchronized Snapshot snapshot() {
         observed = true;
-        return new Snapshot(Map.copyOf(newest), confirmed);
+        return newest;
     }
 
     /** Caches the versions and reports them as running. The result never completes if the subscription closes first. */
     public CompletableFuture<Void> accept(Snapshot snapshot) {
         return CompletableFuture.runAsync(
                 () -> {
-                    if (snapshot.confirmed()) {
+                    // The cache would present an entry that has failed to load as absent.
+                    if (snapshot.confirmed()
+                            && snapshot.versions()
+                                    .keySet()
+                                    .containsAll(snapshot.unresolved().keySet())) {
                         subscriber.save(snapshot.versions());
                     }
                     running = snapshot.versions();
@@ -163,7 +194,7 @@ public final class StagedConfig implements AutoCloseable {
         running.values().forEach(version -> subscriber.report(version, ""));
         tried.forEach((name, version) -> {
             ConfigVersion accepted = running.get(name);
-            if (blamesRunning || accepted == null || accepted.number() != version.number()) {
+            if (blamesRunning || accepted == null || !accepted.isSameDelivery(version)) {
                 subscriber.report(version, failure);
             }
         });

@@ -45,13 +45,13 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     private @Nullable Map<String, String> running;
 
     /** The versions of the last {@link #compute}, by entry. */
-    private Map<String, Long> versions = Map.of();
+    private Map<String, EntryFeed.Delivery> versions = Map.of();
 
     /**
      * The versions that the command has ignored or failed with since its last change. A retry would only interrupt it again, but
      * a new version is tried even if it has the same values.
      */
-    private final Set<Map<String, Long>> declined = new HashSet<>();
+    private final Set<Map<String, EntryFeed.Delivery>> declined = new HashSet<>();
 
     private boolean failedAtFirst;
 

@@ -1,5 +1,6 @@
 package dev.store.cli.programs;
 
+import dev.store.api.client.Bytes;
 import dev.store.api.client.Calls;
 import dev.store.api.configuration.ConfigName;
 import dev.store.api.configuration.ConfigVersion;
@@ -20,28 +21,31 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The subscription to one entry, which also reports its rollout status. Only the updater's thread calls it. */
+/** The resolved subscription to one entry, which also reports its rollout status. Only the updater's thread calls it. */
 final class EntryFeed extends Feed {
+    /**
+     * Identifies what a snapshot holds.
+     *
+     * @param number 0 if the entry does not exist
+     * @param resolves false if the placeholders cannot be replaced now; the other fields are then those of the last good version
+     */
+    record Delivery(long number, String resolution, boolean resolves) {}
+
     private final String name;
     private @Nullable StagedConfig staged;
 
-    /** The acknowledged version; 0 if there is none. */
-    private long running;
+    /** The acknowledged delivery. */
+    private Delivery running = new Delivery(0, "", true);
 
-    /** Whether that version arrived as a canary version. It may have been promoted since. */
+    /** Whether it arrived as a canary version, or used one. That may have been promoted since. */
     private boolean runsCanary;
 
     /** The rejection that the rollout status shows; null if there is none. */
     private @Nullable ConfigAck rejected;
-
-    // The last result of resolve, and the versions that it was made from. Each read of a secret is audited, so a change
-    // of
-    // another input must not repeat it.
-    private @Nullable ConfigVersion resolved;
-    private Map<String, Long> resolvedFrom = Map.of();
 
     EntryFeed(Inputs inputs, String name) {
         super(inputs, "entry " + name);
@@ -50,8 +54,13 @@ final class EntryFeed extends Feed {
 
     @Override
     void start() {
-        StagedConfig started =
-                inputs.client().config().follow().entry(name).as(identity()).stage(inputs::changed);
+        StagedConfig started = inputs.client()
+                .config()
+                .follow()
+                .entry(name)
+                .resolved()
+                .as(identity())
+                .stage(inputs::changed);
         staged = started;
         started.onInterrupted(this::interrupted);
         var unused = started.ready().whenComplete((nothing, failure) -> {
@@ -84,9 +93,21 @@ final class EntryFeed extends Feed {
         return staged().snapshot();
     }
 
-    /** The version in a snapshot of this feed; 0 if the entry does not exist. */
-    long number(Snapshot snapshot) {
-        return snapshot.version(name).map(ConfigVersion::number).orElse(0L);
+    /** The version in a snapshot of this feed; empty if the entry does not exist. Throws if it cannot be resolved. */
+    Optional<ConfigVersion> version(Snapshot snapshot) {
+        StoreException cause = snapshot.unresolved().get(ConfigName.of(name));
+        if (cause != null) {
+            throw classify(cause);
+        }
+        return snapshot.version(name);
+    }
+
+    Delivery delivery(Snapshot snapshot) {
+        Optional<ConfigVersion> version = snapshot.version(name);
+        return new Delivery(
+                version.map(ConfigVersion::number).orElse(0L),
+                version.map(ConfigVersion::resolution).orElse(""),
+                snapshot.unresolved().isEmpty());
     }
 
     private ConfigKey key() {
@@ -97,18 +118,37 @@ final class EntryFeed extends Feed {
                 .build();
     }
 
-    /** Asks the cluster which version this instance should have now. */
-    CompletableFuture<Long> currentNumber() {
-        return current().thenApply(ConfigEntry::getVersion);
+    /** Asks the cluster whether this instance would still get the same. Older members name no resolution, but a checksum. */
+    CompletableFuture<Boolean> isCurrent(Snapshot snapshot) {
+        Delivery read = delivery(snapshot);
+        boolean resolve = !read.resolves() || !read.resolution().isEmpty();
+        return current(resolve)
+                .thenApply(entry -> read.resolves()
+                        && entry.getVersion() == read.number()
+                        && (!resolve
+                                || Bytes.of(entry.getChecksum())
+                                        .equals(snapshot.version(name)
+                                                .orElseThrow()
+                                                .checksum())))
+                .exceptionallyCompose(
+                        failure -> switch (GrpcErrors.fromGrpc(failure).code()) {
+                            case PLACEHOLDER_UNRESOLVED, PERMISSION_DENIED ->
+                                resolve
+                                        ? CompletableFuture.completedFuture(!read.resolves())
+                                        : CompletableFuture.failedFuture(failure);
+                            default -> CompletableFuture.failedFuture(failure);
+                        });
     }
 
-    private CompletableFuture<ConfigEntry> current() {
+    /** Each read of a secret is audited, so this reads content only to resolve it. */
+    private CompletableFuture<ConfigEntry> current(boolean resolve) {
         Calls calls = inputs.client().calls();
         ConfigGetRequest request = ConfigGetRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setKey(key())
                 .setSeenBy(inputs.instance())
-                .setMetadataOnly(true)
+                .setResolve(resolve)
+                .setMetadataOnly(!resolve)
                 .build();
         return calls.repeatable(ConfigGrpc.getGetMethod(), request, ConfigGetResponse::getHeader)
                 .thenApply(ConfigGetResponse::getEntry)
@@ -117,42 +157,38 @@ final class EntryFeed extends Feed {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Returns the entry with its placeholders replaced, given the versions of all entries that contribute to it. */
-    ConfigVersion resolve(Map<String, Long> versions) {
-        ConfigVersion known = resolved;
-        if (known == null || !versions.equals(resolvedFrom)) {
-            known = join(inputs.client().config().resolved(name, identity()));
-            resolved = known;
-            resolvedFrom = versions;
-        }
-        return known;
-    }
-
-    void forgetResolved() {
-        resolved = null;
-    }
-
     boolean isRunning(Snapshot snapshot) {
-        return number(snapshot) == running;
+        return delivery(snapshot).equals(running);
     }
 
     void accept(Snapshot snapshot) {
-        running = number(snapshot);
-        runsCanary = snapshot.version(name).filter(ConfigVersion::gray).isPresent();
+        running = delivery(snapshot);
+        runsCanary = snapshot.version(name)
+                .filter(version -> version.gray() || version.usesGray())
+                .isPresent();
         rejected = null;
         var unused = staged().accept(snapshot);
     }
 
     void reject(Snapshot snapshot, String reason) {
-        ConfigAck report = ConfigAck.newBuilder()
-                .setKey(key())
-                .setVersion(number(snapshot))
-                .setFailure(reason)
-                .build();
+        if (!snapshot.unresolved().isEmpty()) {
+            // The member has recorded that, and the last good version is not to blame.
+            return;
+        }
+        ConfigAck report = rejection(delivery(snapshot), reason);
         if (!report.equals(rejected)) {
             rejected = report;
             staged().rejectAll(snapshot, reason);
         }
+    }
+
+    private ConfigAck rejection(Delivery delivery, String reason) {
+        return ConfigAck.newBuilder()
+                .setKey(key())
+                .setVersion(delivery.number())
+                .setResolution(delivery.resolution())
+                .setFailure(reason)
+                .build();
     }
 
     /** Repeats the rejection in a call of its own, which has a response. The future never fails. */
@@ -160,18 +196,17 @@ final class EntryFeed extends Feed {
         return rejected == null ? CompletableFuture.completedFuture(true) : send(rejected);
     }
 
-    /** Rejects the running version if its canary release is known to be active, and completes with whether it is. */
+    /** Rejects the running version if a canary release of it, or of an entry that it uses, is known to be active, and completes with whether it is. */
     CompletableFuture<Boolean> rejectIfCanary(String reason) {
         if (!runsCanary) {
             return CompletableFuture.completedFuture(false);
         }
-        ConfigAck report = ConfigAck.newBuilder()
-                .setKey(key())
-                .setVersion(running)
-                .setFailure(reason)
-                .build();
-        return current()
-                .thenCompose(entry -> entry.getGray() && entry.getVersion() == report.getVersion()
+        ConfigAck report = rejection(running, reason);
+        return current(!running.resolution().isEmpty())
+                .thenCompose(entry -> entry.getVersion() == report.getVersion()
+                                && (entry.getGray()
+                                        || (entry.getUsesGray()
+                                                && entry.getResolution().equals(report.getResolution())))
                         ? send(report)
                         : CompletableFuture.completedFuture(false))
                 .exceptionally(outage -> false);

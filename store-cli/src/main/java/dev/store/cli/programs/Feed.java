@@ -99,7 +99,7 @@ abstract class Feed implements AutoCloseable {
     }
 
     /** An outage or an expired credential says nothing about a version, and so must not abort a canary release. */
-    private RuntimeException classify(StoreException cause) {
+    final RuntimeException classify(StoreException cause) {
         int code = ExitCode.of(cause.code());
         return code == ExitCode.UNAVAILABLE
                         || code == ExitCode.UNKNOWN

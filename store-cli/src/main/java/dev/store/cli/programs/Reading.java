@@ -1,15 +1,11 @@
 package dev.store.cli.programs;
 
-import dev.store.api.Limits;
 import dev.store.api.client.Keys;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.StagedConfig.Snapshot;
 import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.error.StoreException;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.programs.Placeholders.Reference;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * One pass over the inputs. It records which inputs and versions were read, so that exactly those are acknowledged or rejected.
@@ -35,7 +30,6 @@ final class Reading {
 
     private final Map<String, Optional<ConfigVersion>> entries = new HashMap<>();
     private final Map<KeyFeed, SortedMap<String, String>> keys = new HashMap<>();
-    private boolean resolves;
 
     Reading(Inputs inputs) {
         this.inputs = inputs;
@@ -50,7 +44,7 @@ final class Reading {
 
     /** The version of an entry for this instance, with its placeholders replaced; empty if the entry does not exist. */
     Optional<ConfigVersion> entry(String name) {
-        return entries.computeIfAbsent(name, unread -> stored(name).map(version -> resolve(name, version)));
+        return entries.computeIfAbsent(name, this::read);
     }
 
     ConfigVersion existingEntry(String name) {
@@ -69,33 +63,9 @@ final class Reading {
         }
     }
 
-    private EntryFeed entryFeed(String name) {
-        return open("entry " + name, EntryFeed.class, () -> new EntryFeed(inputs, name));
-    }
-
-    private Optional<ConfigVersion> stored(String name) {
-        return snapshots.computeIfAbsent(entryFeed(name), EntryFeed::snapshot).version(name);
-    }
-
-    private ConfigVersion resolve(String name, ConfigVersion version) {
-        if (!version.text().contains("${")) {
-            return version;
-        }
-        resolves = true;
-        Map<String, Long> versions = new HashMap<>(Map.of(name, version.number()));
-        Set<Reference> seen = new HashSet<>();
-        Deque<Reference> waiting = new ArrayDeque<>(Placeholders.in(version.text()));
-        while (!waiting.isEmpty() && seen.size() <= Limits.CONFIG_PLACEHOLDERS) {
-            Reference reference = waiting.remove();
-            if (seen.add(reference)) {
-                Optional<ConfigVersion> target = stored(reference.entry());
-                versions.put(
-                        reference.entry(), target.map(ConfigVersion::number).orElse(0L));
-                target.ifPresent(
-                        found -> waiting.addAll(Placeholders.in(Placeholders.inserted(found, reference.key()))));
-            }
-        }
-        return entryFeed(name).resolve(versions);
+    private Optional<ConfigVersion> read(String name) {
+        EntryFeed feed = open("entry " + name, EntryFeed.class, () -> new EntryFeed(inputs, name));
+        return feed.version(snapshots.computeIfAbsent(feed, EntryFeed::snapshot));
     }
 
     Optional<String> key(String key) {
@@ -135,44 +105,37 @@ final class Reading {
 
     /** Whether a secret may have been read. */
     boolean secret() {
-        return Stream.concat(
-                        snapshots.values().stream().flatMap(snapshot -> snapshot.versions().values().stream()),
-                        entries.values().stream().flatMap(Optional::stream))
+        return snapshots.values().stream()
+                .flatMap(snapshot -> snapshot.versions().values().stream())
                 .anyMatch(ConfigVersion::secret);
     }
 
-    /** The versions that were read; 0 stands for an entry that does not exist. */
-    Map<EntryFeed, Long> versions() {
-        Map<EntryFeed, Long> versions = new HashMap<>();
+    /** The deliveries that were read. */
+    Map<EntryFeed, EntryFeed.Delivery> versions() {
+        Map<EntryFeed, EntryFeed.Delivery> versions = new HashMap<>();
         snapshots.forEach((feed, snapshot) -> {
             if (used.contains(feed)) {
-                versions.put(feed, feed.number(snapshot));
+                versions.put(feed, feed.delivery(snapshot));
             }
         });
         return versions;
     }
 
     /**
-     * Whether the cluster still has the versions that were read. Each entry arrives separately, and placeholders are replaced by a
-     * later request, so a reading could otherwise hold half of a publication.
+     * Whether the cluster still has the versions that were read. Each entry arrives separately, so a reading could otherwise hold
+     * half of a publication.
      */
     boolean isConsistent() {
-        Map<EntryFeed, Long> versions = versions();
-        if (versions.size() < 2 && !resolves) {
+        if (versions().size() < 2) {
             return true;
         }
-        Map<EntryFeed, CompletableFuture<Long>> current = new HashMap<>();
-        versions.keySet().forEach(feed -> current.put(feed, feed.currentNumber()));
-        boolean same = false;
-        try {
-            same = current.entrySet().stream()
-                    .allMatch(asked -> asked.getKey().join(asked.getValue()).equals(versions.get(asked.getKey())));
-            return same;
-        } finally {
-            if (!same) {
-                versions.keySet().forEach(EntryFeed::forgetResolved);
+        Map<EntryFeed, CompletableFuture<Boolean>> current = new HashMap<>();
+        snapshots.forEach((feed, snapshot) -> {
+            if (used.contains(feed)) {
+                current.put(feed, feed.isCurrent(snapshot));
             }
-        }
+        });
+        return current.entrySet().stream().allMatch(asked -> asked.getKey().join(asked.getValue()));
     }
 
     void accept() {

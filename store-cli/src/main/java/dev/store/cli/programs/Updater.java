@@ -31,7 +31,7 @@ final class Updater<T> {
     private Set<Feed> inEffect = Set.of();
 
     /** The last versions that were known to belong together. They need no second check, which an outage would fail. */
-    private Map<EntryFeed, Long> consistent = Map.of();
+    private Map<EntryFeed, EntryFeed.Delivery> consistent = Map.of();
 
     /** Whether the state that is in effect may contain a secret. A check can print it beside the new state. */
     private boolean secretInEffect;
@@ -99,7 +99,7 @@ final class Updater<T> {
     }
 
     private boolean isConsistent(Reading reading) {
-        Map<EntryFeed, Long> versions = reading.versions();
+        Map<EntryFeed, EntryFeed.Delivery> versions = reading.versions();
         if (!versions.equals(consistent) && !reading.isConsistent()) {
             return false;
         }

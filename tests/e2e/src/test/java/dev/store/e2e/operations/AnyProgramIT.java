@@ -313,6 +313,29 @@ class AnyProgramIT {
     }
 
     @Test
+    void aCanaryOfAUsedEntryIsCheckedThroughItsPlaceholder() throws Exception {
+        Process exec = start(
+                "exec",
+                "--entry,app/main,--restart,--min-uptime,0s,--,sh,-c,echo $DB_PASSWORD >>log; until [ -e crash ]; do sleep 0.1; done; exit 9");
+        awaitFile("log", "one\n");
+        startCanary("app/db", "password: two");
+        assertThat(store.shell("bin/store config gray promote app/db --wait 1m").exitCode())
+                .isZero();
+        awaitFile("log", "one\ntwo\n");
+
+        startCanary("app/db", "renamed: three");
+        awaitStatus("app/db", 2, "cannot resolve a placeholder");
+        startCanary("app/db", "password: four");
+        awaitStatus("app/db", 4, "");
+        awaitFile("log", "one\ntwo\nfour\n");
+        Files.createFile(directory.resolve("crash"));
+
+        assertThat(exec.waitFor()).isEqualTo(9);
+        assertThat(store.shell("bin/store config gray promote app/db --wait 1m").output())
+                .contains("nothing was promoted; version 4 was rejected by i-1");
+    }
+
+    @Test
     void aCrashAfterThePromotionKeepsTheCache() throws Exception {
         startCanary("app/main", settings("promoted"));
         Process exec = start(

@@ -1,6 +1,5 @@
-package dev.store.cli.programs;
+package dev.store.api.configuration;
 
-import dev.store.api.configuration.ConfigVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries that placeholders refer to, so that they can be subscribed to. The server replaces the placeholders; its
- * {@code PlaceholderResolver} defines the syntax.
+ * Finds the entries that placeholders refer to, on members that are too old to follow them. The server replaces the
+ * placeholders; its {@code PlaceholderResolver} defines the syntax.
  */
 final class Placeholders {
     /** A placeholder starts with an odd number of dollar signs. The look-ahead keeps the search linear. */

@@ -1,8 +1,8 @@
-package dev.store.cli.programs;
+package dev.store.api.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.cli.programs.Placeholders.Reference;
+import dev.store.api.configuration.Placeholders.Reference;
 import dev.store.seeds.Cases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
