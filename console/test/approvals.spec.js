@@ -87,6 +87,11 @@ test("an edit becomes a request, which another user approves after seeing its di
     await page.screenshot({ path: info.outputPath("history.png") });
     expect(await stored()).toContain("max: 250");
 
+    await open("events", { kind: "config" }, { token: bob });
+    await expect(page.getByText("Change request 1 awaits approval")).toBeVisible();
+    await expect(page.getByText("Change request 1 approved")).toBeVisible();
+    await expect(page.getByText(`, approved by bob-${namespace}`)).toBeVisible();
+
     const drafts = ["a", "b"].map((name) => draft("pin: hunter2", { key: { ...key, name }, secret: true }));
     await call("review/submit", { namespace, change: { publish: { drafts } } }, { token: alice });
     await open("approvals", { request: 2 }, { token: await user("carol", "approve", "reveal") });

@@ -74,7 +74,9 @@ export default class ApprovalsView extends View {
                     {
                         label: "Submitted",
                         cell: (row) =>
-                            html`<bdi>${person(row.requester, row.requester_name)}</bdi><br /><small>${time(row.submitted_at_ms)}</small>`,
+                            html`<bdi>${person(row.requester, row.requester_name)}</bdi><br /><small
+                                    >${time(row.submitted_at_ms)}</small
+                                >`,
                     },
                     { label: "State", cell: stateBadge },
                 ],

@@ -65,10 +65,18 @@ class RequestPage extends View {
             <div class="card">
                 <div class="card-body">
                     ${facts([
-                        ["Submitted", event(person(request.requester, request.requester_name), request.submitted_at_ms)],
+                        [
+                            "Submitted",
+                            event(person(request.requester, request.requester_name), request.submitted_at_ms),
+                        ],
                         ["Author", request.author || undefined],
                         ["Reason", html`<bdi>${request.comment || "–"}</bdi>`],
-                        [stateName(request), closed ? event(person(request.closed_by, request.closed_by_name), request.closed_at_ms) : undefined],
+                        [
+                            stateName(request),
+                            closed
+                                ? event(person(request.closed_by, request.closed_by_name), request.closed_at_ms)
+                                : undefined,
+                        ],
                         ["Comment", request.closing_comment ? html`<bdi>${request.closing_comment}</bdi>` : undefined],
                         ["History", closed ? request.targets.map(historyLink) : undefined],
                     ])}

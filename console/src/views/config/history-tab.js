@@ -196,7 +196,8 @@ function reviewOf(review) {
         ? html`<br /><small><strong>Approval overridden:</strong> <bdi>${reason}</bdi></small>`
         : html`<br /><small
                   >Approved by <bdi>${person(approver, review.approver_name)}</bdi> in
-                  <a href=${href("approvals", { request: id })}>request ${id}</a> of <bdi>${person(requester, review.requester_name)}</bdi></small
+                  <a href=${href("approvals", { request: id })}>request ${id}</a> of
+                  <bdi>${person(requester, review.requester_name)}</bdi></small
               >`;
 }
 

@@ -47,7 +47,8 @@ export function secretOption({ checked, permanent = false, change }) {
         >
         <small>
             The content is stored encrypted. Reading it needs the permission to reveal, and is audited. The name,
-            description and labels stay visible. The entry loses any earlier versions that are not secret, and stays secret until an administrator publishes it with <code>--plain</code>.
+            description and labels stay visible. The entry loses any earlier versions that are not secret, and stays
+            secret until an administrator publishes it with <code>--plain</code>.
         </small>
     </div>`;
 }
