@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"regexp"
 
 	pb "store.dev/store/storev1"
 )
@@ -25,6 +26,13 @@ func toConfig(entry *pb.ConfigEntry) Config {
 		Deleted: entry.GetDeleted() || entry.GetVersion() == 0, Secret: entry.GetSecret(),
 		entry: func() *pb.ConfigEntry { return entry },
 	}
+}
+
+var placeholder = regexp.MustCompile(`\$\{[\w.@-]+/`)
+
+// leadsToSecret also counts placeholders, because a callback may resolve them itself.
+func (c Config) leadsToSecret() bool {
+	return c.Secret || placeholder.MatchString(c.Content())
 }
 
 // Content returns the text of the version.

@@ -188,6 +188,7 @@ func (s *ConfigSubscription) offer(config Config) (failure string) {
 	if config.Deleted && s.current.Load() == nil && !s.existedBeforeStart() {
 		return ""
 	}
+	running, _ := s.Current()
 	err := s.callApply(config)
 	switch {
 	case err == nil && config.Deleted:
@@ -196,6 +197,8 @@ func (s *ConfigSubscription) offer(config Config) (failure string) {
 		s.current.Store(&config)
 	case config.Secret:
 		failure = "the reason is withheld, because the entry is secret"
+	case config.leadsToSecret() || running.leadsToSecret():
+		failure = "the reason is withheld, because it could quote a secret"
 	default:
 		// The limit is 1024 UTF-16 units, and a rune has up to two.
 		failure = fmt.Sprintf("%.512s", strings.ToValidUTF8(cmp.Or(fmt.Sprint(err), "rejected"), "?"))

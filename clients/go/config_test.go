@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,6 +27,11 @@ func (f *fixture) publishDraft(draft *pb.ConfigDraft) {
 
 func (f *fixture) publish(content string) {
 	f.publishDraft(&pb.ConfigDraft{Key: entryKey, Content: []byte(content)})
+}
+
+func (f *fixture) publishPassword(password string) {
+	key := &pb.ConfigKey{Group: "g", Name: "db"}
+	f.publishDraft(&pb.ConfigDraft{Key: key, Type: pb.ConfigType_CONFIG_TYPE_YAML, Content: []byte("password: " + password), Secret: true})
 }
 
 // subscribe returns the accepted versions. Its callback blocks while one of them is unread.
@@ -179,6 +185,23 @@ func TestSecretIsNeitherCachedNorPrinted(t *testing.T) {
 		f.equal(must(f.admin.ResolveConfig(f.ctx, "g", "app", options)).Content(), "987654321")
 		reader := f.client(store.WithToken(f.token("a", "reader")))
 		f.is(errOf(reader.SubscribeConfig(f.ctx, "g", "n", store.ConfigOptions{}, func(context.Context, store.Config) error { return nil })), store.ErrPermissionDenied)
+	})
+}
+
+func TestRejectionDoesNotQuoteSecretThatCallbackResolved(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		f.publishPassword("horse")
+		f.publish("${g/db:password}")
+		log := must(os.Create(f.file("")))
+		defer log.Close()
+		client := f.client(store.WithLogger(slog.New(slog.NewTextHandler(log, nil))))
+		options := store.ConfigOptions{InstanceID: "i"}
+		must(client.SubscribeConfig(f.ctx, "g", "n", options, func(ctx context.Context, _ store.Config) error {
+			return errors.New(must(client.ResolveConfig(ctx, "g", "n", options)).Content())
+		}))
+		f.eventually(func() bool { return len(f.receipts()) == 1 && f.receipts()[0].Failure != "" })
+		shown := f.receipts()[0].Failure + string(must(os.ReadFile(log.Name())))
+		f.equal([]bool{strings.Contains(shown, "version rejected"), strings.Contains(shown, "horse")}, "[true false]")
 	})
 }
 

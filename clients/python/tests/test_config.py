@@ -153,3 +153,11 @@ def test_a_placeholder_leads_to_a_secret(client, admin):
     admin.publish("password: horse", "db", type="CONFIG_TYPE_YAML", secret=True)
     admin.publish('password: "${g/db:password}"', type="CONFIG_TYPE_YAML")
     assert client.resolve_config("g", "n").data() == {"password": "horse"}
+
+
+def test_a_rejection_does_not_quote_a_secret_that_the_callback_has_resolved(admin, caplog):
+    admin.publish("password: horse", "db", type="CONFIG_TYPE_YAML", secret=True)
+    admin.publish("${g/db:password}")
+    admin.client.config("g", "n", lambda _: number(admin.client.resolve_config("g", "n")), instance="i")
+    failure = eventually(lambda: "".join(failure for _, failure in admin.receipts()))
+    assert "ValueError" in caplog.text and "horse" not in caplog.text + failure

@@ -1,6 +1,7 @@
 """The subscription to a configuration entry."""
 
 import asyncio
+import re
 from collections import deque
 from collections.abc import Mapping
 from functools import partial
@@ -20,6 +21,7 @@ from .v1.subscription_pb2 import SubscriptionCommand, SubscriptionUpdate
 _MAX_QUEUED_VERSIONS = 1024
 _MAX_QUEUED_BYTES = 16 << 20
 _CLOSE_GRACE_SECONDS = 2.0
+_PLACEHOLDER = re.compile(r"\$\{[\w.@-]+/", re.ASCII)
 
 GET = Method("Config/Get", pb.ConfigGetResponse)
 
@@ -165,7 +167,7 @@ class ConfigSubscriber(Resource):
         version = to_version(entry, cached=cached)
         failure = None if self._runs(version) else await self._callback(version)
         if failure is not None:
-            reason = _reason(failure, entry.secret)
+            reason = _reason(failure, _leads_to_secret(version) or _leads_to_secret(self.current))
             self.warn(f"rejected version {entry.version}", reason)
             if not cached:
                 self._rejected = pb.ConfigAck(key=self._key, version=entry.version, failure=reason)
@@ -204,6 +206,11 @@ class ConfigSubscriber(Resource):
         if self._applying:
             await asyncio.wait([self._applying], timeout=_CLOSE_GRACE_SECONDS)
             self._applying.cancel()
+
+
+def _leads_to_secret(version: ConfigVersion | None) -> bool:
+    """A callback may itself resolve the placeholders of a version, and then has the secrets that they name."""
+    return version is not None and (version.secret or _PLACEHOLDER.search(version.content) is not None)
 
 
 def _reason(failure: BaseException, secret: bool) -> str:
