@@ -69,6 +69,9 @@ type ConfigOptions struct {
 	CacheDir string
 	// CacheSecrets also writes secret entries to the cache, unencrypted.
 	CacheSecrets bool
+	// Resolve makes a subscription replace placeholders. It then delivers the same Version again when an entry that they
+	// use changes. A result that holds a secret is secret.
+	Resolve bool
 }
 
 func (o ConfigOptions) instance() *pb.ConfigInstance {

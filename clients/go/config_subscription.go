@@ -24,8 +24,10 @@ type ConfigSubscription struct {
 	instance     *pb.ConfigInstance
 	cache        cacheFile
 	cacheSecrets bool
+	resolve      bool
 	apply        ApplyFunc
 	current      atomic.Pointer[Config] // The last accepted version; nil before the first, and after a deletion.
+	unresolved   atomic.Pointer[Error]  // Why the last version that the cluster has sent has no content.
 
 	started     chan struct{} // Closed once apply has seen the initial state.
 	markStarted func()
@@ -39,16 +41,21 @@ type ConfigSubscription struct {
 
 // SubscribeConfig subscribes to an entry. It returns after apply has seen the current version, or the cached one if the
 // cluster does not respond or apply rejects the current one. An entry that is missing or rejected is not an error: call
-// [ConfigSubscription.Current] if the application cannot start without it.
+// [ConfigSubscription.Current] if the application cannot start without it. With [ConfigOptions.Resolve], a placeholder
+// without a value is an error, unless the cache has an earlier result.
 func (c *Client) SubscribeConfig(ctx context.Context, group, name string, options ConfigOptions, apply ApplyFunc) (*ConfigSubscription, error) {
 	if apply == nil {
 		return nil, errorf(ErrInvalidArgument, "apply is nil (expected: a function that accepts or rejects a version)")
 	}
+	kind := "config"
+	if options.Resolve {
+		kind = "resolved"
+	}
 	s := &ConfigSubscription{
 		stream: c.newResumable(fmt.Sprintf("subscription to entry %.300q", group+"/"+name)),
 		key:    &pb.ConfigKey{Group: group, Name: name}, instance: options.instance(),
-		cache: newCacheFile(options.CacheDir, "config", c.namespace, group, name), cacheSecrets: options.CacheSecrets,
-		apply: apply, started: make(chan struct{}),
+		cache: newCacheFile(options.CacheDir, kind, c.namespace, group, name), cacheSecrets: options.CacheSecrets,
+		resolve: options.Resolve, apply: apply, started: make(chan struct{}),
 	}
 	s.stream.outlastsRefusal = true
 	s.markStarted = sync.OnceFunc(func() { close(s.started) })
@@ -73,6 +80,15 @@ func (s *ConfigSubscription) Current() (Config, bool) {
 	return Config{}, false
 }
 
+// Unresolved returns why the placeholders of the newest version have no values, or nil. Meanwhile, the application keeps
+// its last accepted version.
+func (s *ConfigSubscription) Unresolved() error {
+	if err := s.unresolved.Load(); err != nil {
+		return err
+	}
+	return nil
+}
+
 // Context returns a context that ends when the subscription is closed or fails. context.Cause returns the reason.
 func (s *ConfigSubscription) Context() context.Context { return s.stream.ctx }
 
@@ -83,10 +99,10 @@ func (s *ConfigSubscription) startCommand() *pb.SubscriptionCommand {
 	c := s.stream.client
 	request := &pb.ConfigSubscription{
 		Namespace: c.namespace, Instance: s.instance, Entries: []*pb.ConfigKey{s.key}, WithJson: true,
-		AtLeastRevision: c.revision.Load(), Serializable: s.synced,
+		AtLeastRevision: c.revision.Load(), Serializable: s.synced, Resolve: s.resolve,
 	}
 	if s.last.GetVersion() > 0 { // Version 0 would replay the history of a deleted entry.
-		request.Known = []*pb.ConfigKnown{{Key: s.key, Version: s.last.Version}}
+		request.Known = []*pb.ConfigKnown{{Key: s.key, Version: s.last.Version, Resolution: s.last.Resolution}}
 	}
 	return &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Config{Config: request}}
 }
@@ -111,6 +127,9 @@ func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func(
 		if message == nil {
 			continue
 		}
+		if s.resolve && !message.Resolved {
+			return errorf("NOT_READY", "the member is too old to resolve placeholders in a subscription; upgrade it")
+		}
 		responded()
 		s.handle(message)
 		// The end of the snapshot is acknowledged too, because a new member does not know what this instance runs.
@@ -130,10 +149,22 @@ func (s *ConfigSubscription) acknowledge(ctx context.Context, sub *subscription)
 	send := func(ack *pb.ConfigAck) {
 		sub.send(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Ack{Ack: ack}})
 	}
-	if running, ok := s.Current(); ok && s.last.Failure != "" {
-		send(&pb.ConfigAck{Key: s.key, Version: running.Version})
+	unresolved := s.Unresolved() != nil // The member itself records that as a rejection.
+	if running, ok := s.Current(); ok && (unresolved || s.last.Failure != "") {
+		send(s.ackOf(running.entry()))
 	}
-	send(s.last)
+	if !unresolved {
+		send(s.last)
+	}
+}
+
+func (s *ConfigSubscription) ackOf(entry *pb.ConfigEntry) *pb.ConfigAck {
+	return &pb.ConfigAck{Key: s.key, Version: entry.GetVersion(), Resolution: entry.GetResolution()}
+}
+
+// sameDelivery also compares the resolution, which changes with the entries that the placeholders use.
+func sameDelivery(entry *pb.ConfigEntry, ack *pb.ConfigAck) bool {
+	return entry.GetVersion() == ack.Version && entry.GetResolution() == ack.Resolution
 }
 
 func (s *ConfigSubscription) handle(message *pb.ConfigSubscribeResponse) {
@@ -141,7 +172,11 @@ func (s *ConfigSubscription) handle(message *pb.ConfigSubscribeResponse) {
 	defer s.mu.Unlock()
 	s.stream.client.observeRevision(message.Header.GetRevision())
 	for _, change := range message.Changes {
-		if !s.synced || change.Entry.GetVersion() != s.last.Version {
+		switch {
+		case s.synced && sameDelivery(change.Entry, s.last):
+		case change.Unresolved != nil:
+			s.keepLastValue(change)
+		default:
 			s.take(change.Entry)
 		}
 	}
@@ -153,8 +188,12 @@ func (s *ConfigSubscription) handle(message *pb.ConfigSubscribeResponse) {
 // take offers a version from the cluster to the application, and caches it if it is accepted.
 func (s *ConfigSubscription) take(entry *pb.ConfigEntry) {
 	s.stream.establish()
-	s.synced = true
-	s.last = &pb.ConfigAck{Key: s.key, Version: entry.GetVersion(), Failure: s.offer(toConfig(entry))}
+	s.synced, s.last = true, s.ackOf(entry)
+	running, ok := s.Current()
+	if wasUnresolved := s.unresolved.Swap(nil) != nil; wasUnresolved && ok && !running.Stale && sameDelivery(running.entry(), s.last) {
+		return
+	}
+	s.last.Failure = s.offer(toConfig(entry))
 	if s.last.Failure == "" && entry.Secret && !s.cacheSecrets {
 		s.stream.writeCache(s.cache, nil) // An earlier version must not stand in for the secret one.
 	} else if s.last.Failure == "" {
@@ -165,22 +204,37 @@ func (s *ConfigSubscription) take(entry *pb.ConfigEntry) {
 	s.markStarted()
 }
 
+// keepLastValue handles a version whose placeholders have no values. A start needs an earlier result from the cache.
+func (s *ConfigSubscription) keepLastValue(change *pb.ConfigChange) {
+	err := &Error{Code: Code(change.Unresolved.Code), Message: change.Unresolved.Message}
+	s.synced, s.last = true, s.ackOf(change.Entry)
+	s.unresolved.Store(err)
+	if !isClosed(s.started) && (err.Code == ErrPermissionDenied || !s.offerCached() || s.current.Load() == nil) {
+		s.stream.cancel(err)
+		return
+	}
+	s.stream.client.log.Warn("store: keeping the last value", "stream", s.stream.what, "error", err)
+	s.markStarted()
+}
+
 func (s *ConfigSubscription) startFromCache() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.synced {
-		s.offerCached()
+	if !s.synced && s.offerCached() {
+		s.markStarted()
 	}
 }
 
-func (s *ConfigSubscription) offerCached() {
-	if entry := (&pb.ConfigEntry{}); s.stream.readCache(s.cache, entry) {
-		s.stream.establish()
-		config := toConfig(entry)
-		config.Stale = true
-		s.offer(config)
-		s.markStarted()
+func (s *ConfigSubscription) offerCached() (found bool) {
+	entry := &pb.ConfigEntry{}
+	if !s.stream.readCache(s.cache, entry) {
+		return false
 	}
+	s.stream.establish()
+	config := toConfig(entry)
+	config.Stale = true
+	s.offer(config)
+	return true
 }
 
 // offer calls apply, and returns the reason for a rejection, or "".

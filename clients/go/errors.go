@@ -26,19 +26,20 @@ const (
 
 // The codes that applications commonly handle.
 const (
-	ErrClosed           Code = "CLOSED"       // The application has closed the client or the resource.
-	ErrNoInstances      Code = "NO_INSTANCES" // No instance of the service may get traffic.
-	ErrCompacted        Code = "COMPACTED"
-	ErrConfigNotFound   Code = "CONFIG_NOT_FOUND"
-	ErrInvalidArgument  Code = "INVALID_ARGUMENT"
-	ErrLeaseNotFound    Code = "LEASE_NOT_FOUND"
-	ErrLockLost         Code = "LOCK_LOST"
-	ErrLockNotHeld      Code = "LOCK_NOT_HELD"
-	ErrPermissionDenied Code = "PERMISSION_DENIED"
-	ErrTooLarge         Code = "TOO_LARGE"
-	ErrUnauthenticated  Code = "UNAUTHENTICATED"
-	ErrUnreachable      Code = "UNREACHABLE"
-	ErrWaitTimeout      Code = "WAIT_TIMEOUT"
+	ErrClosed                Code = "CLOSED"       // The application has closed the client or the resource.
+	ErrNoInstances           Code = "NO_INSTANCES" // No instance of the service may get traffic.
+	ErrCompacted             Code = "COMPACTED"
+	ErrConfigNotFound        Code = "CONFIG_NOT_FOUND"
+	ErrInvalidArgument       Code = "INVALID_ARGUMENT"
+	ErrLeaseNotFound         Code = "LEASE_NOT_FOUND"
+	ErrLockLost              Code = "LOCK_LOST"
+	ErrLockNotHeld           Code = "LOCK_NOT_HELD"
+	ErrPermissionDenied      Code = "PERMISSION_DENIED"
+	ErrPlaceholderUnresolved Code = "PLACEHOLDER_UNRESOLVED"
+	ErrTooLarge              Code = "TOO_LARGE"
+	ErrUnauthenticated       Code = "UNAUTHENTICATED"
+	ErrUnreachable           Code = "UNREACHABLE"
+	ErrWaitTimeout           Code = "WAIT_TIMEOUT"
 )
 
 const (

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"store.dev/store"
+	pb "store.dev/store/storev1"
 )
 
 // fault runs before a proxy forwards a message. An error fails the call.
@@ -51,6 +52,7 @@ type proxy struct {
 
 	mu       sync.Mutex
 	fault    fault
+	older    bool // The member does not know ConfigSubscription.resolve.
 	cancels  []context.CancelCauseFunc
 	calls    map[string]int    // By method name, without the service.
 	requests map[string][]byte // The last one of each method.
@@ -133,7 +135,7 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 			return err
 		}
 		p.mu.Lock()
-		fault := p.fault
+		fault, older := p.fault, p.older
 		if !isResponse {
 			p.requests[method] = message.ProtoReflect().GetUnknown()
 		}
@@ -143,8 +145,22 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 				return err
 			}
 		}
+		if older && method == "Subscribe" && !isResponse {
+			dropResolve(message)
+		}
 		if err := send(message); err != nil {
 			return err
 		}
 	}
+}
+
+func dropResolve(message *emptypb.Empty) {
+	request := &pb.SubscribeRequest{}
+	must(0, proto.Unmarshal(message.ProtoReflect().GetUnknown(), request))
+	for _, command := range request.Commands {
+		if config := command.GetConfig(); config != nil {
+			config.Resolve = false
+		}
+	}
+	message.ProtoReflect().SetUnknown(must(proto.Marshal(request)))
 }

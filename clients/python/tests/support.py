@@ -99,8 +99,8 @@ class Admin:
         draft = config_pb2.ConfigDraft(key={"group": group, "name": name}, content=content.encode(), **fields)
         self.call("Config.Publish", drafts=[draft])
 
-    def receipts(self):
-        receipts = self.call("Config.Receipts", key={"group": "g", "name": "n"}).receipts
+    def receipts(self, name="n"):
+        receipts = self.call("Config.Receipts", key={"group": "g", "name": name}).receipts
         return [(receipt.running_version, receipt.failure) for receipt in receipts]
 
     def waiters(self):
@@ -115,6 +115,7 @@ class Proxy(grpc.GenericRpcHandler):
 
     def __init__(self, upstream):
         self.fault = lambda method: None
+        self.rewrite = lambda method, request: request
         self.requests = []
         self._upstream = upstream
         self._active = set()
@@ -129,7 +130,7 @@ class Proxy(grpc.GenericRpcHandler):
         with suppress(grpc.RpcError):
             for request in requests:
                 self.requests.append((name, request))
-                yield request
+                yield self.rewrite(name, request)
 
     def _forward(self, path, requests, context):
         name = path.rpartition("/")[2]

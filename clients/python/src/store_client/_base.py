@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from . import _process
 from ._config import ConfigSubscriber
-from ._errors import client_closed
+from ._errors import StoreError, client_closed
 from ._instances import ServiceSubscriber
 from ._lease import LeaseKeeper
 from ._locks import LockHolder
@@ -137,3 +137,9 @@ class BaseConfig(BaseHandle):
         """The last accepted version; None if there is none, or if it is a deletion."""
         self._resource.check_process()
         return self._resource.current
+
+    @property
+    def unresolved(self) -> StoreError | None:
+        """With `resolve`: why the newest version's placeholders have no values, so that `current` is outdated."""
+        self._resource.check_process()
+        return self._resource.unresolved

@@ -227,15 +227,19 @@ class Client(_base.BaseClient):
         labels: Mapping[str, str] | None = None,
         cache: FilePath | None = None,
         cache_secrets: bool = False,
+        resolve: bool = False,
     ) -> Config:
         """Follows a configuration entry, and returns once its current state has been delivered.
 
         `apply` gets each version in order, on a background thread. It accepts a version by returning, and rejects
         it by raising. Canary rules select by `instance` and `labels`. With a `cache` directory, the subscription also
         starts during an outage.
+
+        With `resolve`, placeholders are replaced, and `apply` is also called when an entry that they use changes.
         """
         callback = listener(apply, None)
-        subscriber = ConfigSubscriber(self._session(), group, name, callback, instance, labels, cache, cache_secrets)
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve)
+        subscriber = ConfigSubscriber(self._session(), group, name, callback, options)
         return _open(Config(subscriber))
 
     def resolve_config(

@@ -5,10 +5,12 @@ import re
 from collections import deque
 from collections.abc import Mapping
 from functools import partial
+from typing import NamedTuple
 
 from ._cache import FALLBACK_SECONDS, CacheFile
 from ._calls import jitter
 from ._connection import Method
+from ._errors import StoreError
 from ._listener import Callback
 from ._session import Resource, Session
 from ._settings import FilePath
@@ -46,6 +48,16 @@ def to_version(entry: pb.ConfigEntry, *, cached: bool = False) -> ConfigVersion:
     )
 
 
+class Options(NamedTuple):
+    """The keyword arguments of `Client.config`."""
+
+    instance: str
+    labels: Mapping[str, str] | None
+    cache: FilePath | None
+    cache_secrets: bool
+    resolve: bool
+
+
 class ConfigSubscriber(Resource):
     """Receives the versions of one entry, and hands them to the application one at a time.
 
@@ -55,32 +67,25 @@ class ConfigSubscriber(Resource):
 
     outlasts_refusal = True
 
-    def __init__(
-        self,
-        session: Session,
-        group: str,
-        name: str,
-        callback: Callback,
-        instance: str,
-        labels: Mapping[str, str] | None,
-        cache: FilePath | None,
-        cache_secrets: bool,
-    ) -> None:
+    def __init__(self, session: Session, group: str, name: str, callback: Callback, options: Options) -> None:
+        instance, labels, cache, self._cache_secrets, self._resolve = options
         if not all(isinstance(text, str) for text in (group, name, instance, *(labels or {}).values())):
             raise TypeError('group, name, instance and labels must be strings, as in config("shop", "app.yaml", apply)')
         super().__init__(session, f"the subscription to {group}/{name}")
         self.current: ConfigVersion | None = None
+        self.unresolved: StoreError | None = None
         self._key = pb.ConfigKey(group=group, name=name)
         self._instance = pb.ConfigInstance(id=instance, labels=labels)
         self._callback = callback
-        self._cache = None if cache is None else CacheFile(cache, "config", self.namespace, group, name)
-        self._cache_secrets = cache_secrets
+        kind = "resolved" if self._resolve else "config"
+        self._cache = None if cache is None else CacheFile(cache, kind, self.namespace, group, name)
         self._existed = False  # Whether the cache had a version of the entry at the start.
-        self._queue: deque[pb.ConfigEntry] = deque()
+        self._queue: deque[pb.ConfigChange] = deque()
         self._queued_bytes = 0
         self._applying: asyncio.Task[None] | None = None
         # The last queued version: 0 if the entry does not exist, and None until a member has told.
         self._known: int | None = None
+        self._known_resolution = ""
         self._revision = 0
         self._subscription: Subscription | None = None
         # Whether that subscription has sent its snapshot. A member may refuse an earlier acknowledgement.
@@ -106,14 +111,16 @@ class ConfigSubscriber(Resource):
     async def _stream(self) -> None:
         if self._is_full():
             await self.changed.wait(lambda: not self._queue)
+        known = pb.ConfigKnown(key=self._key, version=self._known or 0, resolution=self._known_resolution)
         request = pb.ConfigSubscription(
             namespace=self.namespace,
             instance=self._instance,
             entries=[self._key],
-            known=[pb.ConfigKnown(key=self._key, version=self._known)] if self._known else [],
+            known=[known] if self._known else [],
             with_json=True,
             at_least_revision=max(self._revision, self.session.written_revision),
             serializable=self._known is not None,
+            resolve=self._resolve,
         )
         self._in_step = False
         self._subscription = self.session.subscriptions.start(SubscriptionCommand(config=request), self._receive)
@@ -124,26 +131,30 @@ class ConfigSubscriber(Resource):
 
     def _receive(self, update: SubscriptionUpdate) -> None:
         message = update.config
+        if self._resolve and not message.resolved:
+            raise StoreError("NOT_READY", "the member is too old to resolve placeholders in a subscription; upgrade it")
         self.connected()
         self._revision = max(self._revision, message.header.revision)
         self._ack_delay = min(message.ack_delay_ms / 1000, 1)
         for change in message.changes:
-            self._enqueue(change.entry)
+            self._enqueue(change)
         if message.in_step:
             if self._known is None:
-                self._enqueue(pb.ConfigEntry(key=self._key, deleted=True))
+                self._enqueue(pb.ConfigChange(entry=pb.ConfigEntry(key=self._key, deleted=True)))
             self._in_step = True
             self._acknowledge()  # A new member does not know which version this instance runs.
         if self._subscription and self._is_full():
             self._subscription.end()
 
-    def _enqueue(self, entry: pb.ConfigEntry) -> None:
-        if entry.version != self._known:
-            self._known = entry.version
+    def _enqueue(self, change: pb.ConfigChange) -> None:
+        if _identity(change.entry) != (self._known, self._known_resolution):
+            self._known, self._known_resolution = _identity(change.entry)
             # A part of a message keeps the whole message in memory, so it is copied.
-            self._queue.append(pb.ConfigEntry.FromString(entry.SerializeToString()))
-            self._queued_bytes += entry.ByteSize()
+            self._queue.append(pb.ConfigChange.FromString(change.SerializeToString()))
+            self._queued_bytes += change.ByteSize()
             self.changed.notify()
+        elif self._resolve:
+            self._acknowledge()
 
     async def _deliver(self, saved: pb.ConfigEntry | None) -> None:
         if saved is not None and not await self.changed.wait(lambda: self._queue, FALLBACK_SECONDS):
@@ -153,33 +164,50 @@ class ConfigSubscriber(Resource):
             self.set_ready()
         while True:
             await self.changed.wait(lambda: self._queue)
-            entry = self._queue.popleft()
-            self._queued_bytes -= entry.ByteSize()
-            # Shielded, so that a version that is accepted just before a close still reaches the cache.
-            self._applying = self.session.spawn(self._apply(entry, cached=False))
-            await asyncio.shield(self._applying)
-            if not self.ready and self._rejected and saved is not None and saved.version != entry.version:
+            change = self._queue.popleft()
+            self._queued_bytes -= change.ByteSize()
+            if change.HasField("unresolved"):
+                await self._keep_last_value(StoreError(change.unresolved.code, change.unresolved.message), saved)
+            else:
+                # Shielded, so that a version that is accepted just before a close still reaches the cache.
+                self._applying = self.session.spawn(self._apply(change.entry, cached=False))
+                await asyncio.shield(self._applying)
+            if not self.ready and self._rejected and saved is not None and _identity(saved) != _identity(change.entry):
                 # A restarted application then has the same version as those that kept running.
                 await self._apply(saved, cached=True)
             self.set_ready()
 
+    async def _keep_last_value(self, error: StoreError, saved: pb.ConfigEntry | None) -> None:
+        """Handles placeholders that have no values. The member has already recorded that as a rejection."""
+        self.unresolved, self._rejected = error, None
+        if not self.ready:
+            if saved is not None and error.code != "PERMISSION_DENIED":
+                await self._apply(saved, cached=True)
+            if self.current is None:
+                raise error
+        self.warn("keeps its last value", error)
+
     async def _apply(self, entry: pb.ConfigEntry, *, cached: bool) -> None:
         version = to_version(entry, cached=cached)
-        failure = None if self._runs(version) else await self._callback(version)
+        ack = pb.ConfigAck(key=self._key, version=entry.version, resolution=entry.resolution)
+        runs = self._runs(version) or (self.unresolved is not None and ack == self._accepted)
+        if not cached:
+            self.unresolved = None
+        failure = None if runs else await self._callback(version)
         if failure is not None:
-            reason = _reason(failure, _leads_to_secret(version) or _leads_to_secret(self.current))
-            self.warn(f"rejected version {entry.version}", reason)
+            ack.failure = _reason(failure, _leads_to_secret(version) or _leads_to_secret(self.current))
+            self.warn(f"rejected version {entry.version}", ack.failure)
             if not cached:
-                self._rejected = pb.ConfigAck(key=self._key, version=entry.version, failure=reason)
+                self._rejected = ack
                 self._acknowledge()
             return
         self.current = None if version.deleted else version
         if cached:
-            self._accepted = pb.ConfigAck(key=self._key, version=entry.version)
+            self._accepted = ack
             return self._acknowledge()
         if self._cache:
             await in_thread(partial(self._cache.write, None if entry.secret and not self._cache_secrets else entry))
-        self._accepted, self._rejected = pb.ConfigAck(key=self._key, version=entry.version), None
+        self._accepted, self._rejected = ack, None
         if not self._ack_timer:
             delay = self._ack_delay * jitter.uniform(0.5, 1)
             self._ack_timer = asyncio.get_running_loop().call_later(delay, self._acknowledge)
@@ -206,6 +234,11 @@ class ConfigSubscriber(Resource):
         if self._applying:
             await asyncio.wait([self._applying], timeout=_CLOSE_GRACE_SECONDS)
             self._applying.cancel()
+
+
+def _identity(entry: pb.ConfigEntry) -> tuple[int, str]:
+    """A version is delivered again, with another resolution, when an entry that its placeholders use changes."""
+    return entry.version, entry.resolution
 
 
 def _leads_to_secret(version: ConfigVersion | None) -> bool:

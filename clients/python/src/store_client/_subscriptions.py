@@ -25,7 +25,10 @@ class Subscriptions:
         self._stream: _SharedStream | None = None
 
     def start(self, command: pb.SubscriptionCommand, receive: Receiver) -> "Subscription":
-        """Starts a subscription. The receiver must not wait, because it would delay all others."""
+        """Starts a subscription. The receiver must not wait, because it would delay all others.
+
+        A StoreError that the receiver raises counts as the member's error for this subscription.
+        """
         encode(command)  # An oversized command would fail the stream for all subscriptions.
         if not self._stream or not self._stream.subscriptions:
             self._stream = _SharedStream(self._calls)
@@ -92,13 +95,16 @@ class _SharedStream:
     def _dispatch(self, response: pb.SubscribeResponse) -> None:
         for update in response.updates:
             subscription = self.subscriptions.get(update.id)
-            if subscription and update.HasField("error"):
-                error = StoreError(update.error.reason, update.error.message, update.error.metadata)
+            if not subscription:
+                continue
+            try:
+                if update.HasField("error"):
+                    raise StoreError(update.error.reason, update.error.message, update.error.metadata)
+                subscription.receive(update)
+            except StoreError as error:
                 # Only a new stream can have another token, or reach a member that is able to serve the subscription.
                 if error.code == "UNAUTHENTICATED" or (
                     error.code in RETRYABLE and len(self._calls.settings.endpoints) > 1
                 ):
-                    raise error
+                    raise
                 subscription.end(error)
-            elif subscription:
-                subscription.receive(update)

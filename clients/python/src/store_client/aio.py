@@ -253,15 +253,19 @@ class Client(_base.BaseClient):
         labels: Mapping[str, str] | None = None,
         cache: FilePath | None = None,
         cache_secrets: bool = False,
+        resolve: bool = False,
     ) -> Opening[Config]:
         """Follows a configuration entry, and returns once its current state has been delivered.
 
         `apply` gets each version in order, and accepts it by returning or rejects it by raising. A coroutine function
         runs on the caller's event loop. A plain function runs on a background thread, because it may block. Canary
         rules select by `instance` and `labels`. With a `cache` directory, the subscription starts during an outage.
+
+        With `resolve`, placeholders are replaced, and `apply` is also called when an entry that they use changes.
         """
         callback = listener(apply, asyncio.get_running_loop())
-        subscriber = ConfigSubscriber(self._session(), group, name, callback, instance, labels, cache, cache_secrets)
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve)
+        subscriber = ConfigSubscriber(self._session(), group, name, callback, options)
         return Opening(Config(subscriber))
 
     async def resolve_config(
