@@ -6424,7 +6424,8 @@ type ConfigAck struct {
 
 	Key     *ConfigKey `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	Version int64      `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
-	// Why the version could not be applied, at most 1024 characters; empty on success.
+	// Why the version could not be applied, at most 1024 characters; empty on success. The exact text "needs restart to
+	// apply this version" appears in the rollout status, but is no rejection of a canary version.
 	Failure string `protobuf:"bytes,3,opt,name=failure,proto3" json:"failure,omitempty"`
 	// With `resolve`: `entry.resolution` of the delivery that is meant. On a new stream, acknowledge the running delivery
 	// before you repeat a rejection, so that the member can tell which of the used entries differ between them.

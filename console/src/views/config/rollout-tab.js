@@ -131,6 +131,9 @@ class RolloutTab extends EntryPart {
  * @param {Receipt} receipt
  */
 function statusOf({ failure, running_version: running, meant_version: target }) {
+    if (failure === "needs restart to apply this version") {
+        return 1;
+    }
     return failure ? 0 : running === target || target === "0" ? 2 : 1;
 }
 

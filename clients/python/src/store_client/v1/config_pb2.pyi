@@ -2897,7 +2897,9 @@ class ConfigAck(google.protobuf.message.Message):
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
     failure: builtins.str
-    """Why the version could not be applied, at most 1024 characters; empty on success."""
+    """Why the version could not be applied, at most 1024 characters; empty on success. The exact text "needs restart to
+    apply this version" appears in the rollout status, but is no rejection of a canary version.
+    """
     resolution: builtins.str
     """With `resolve`: `entry.resolution` of the delivery that is meant. On a new stream, acknowledge the running delivery
     before you repeat a rejection, so that the member can tell which of the used entries differ between them.

@@ -71,7 +71,8 @@ final class Acknowledgements {
 
     /** Returns the messages for an outcome. The running version precedes a rejection if the member does not know it. */
     List<ConfigAck> report(ConfigVersion version, String failure) {
-        ConfigAck ack = of(version.toProto(), withholds && !failure.isEmpty() ? WITHHELD : failure);
+        boolean withheld = withholds && !failure.isEmpty() && !failure.equals(Receipts.NEEDS_RESTART);
+        ConfigAck ack = of(version.toProto(), withheld ? WITHHELD : failure);
         ConfigAck accepted = running.get(version.name());
         boolean first = reported.add(version.name());
         return first && accepted != null && !failure.isEmpty() ? List.of(accepted, ack) : List.of(ack);

@@ -12,6 +12,12 @@ import java.util.List;
  */
 public record Receipts(List<Subscriber> subscribers, List<String> silentMembers) {
     /**
+     * The failure of a subscriber that will run a version once it restarts. That is no rejection, so it does not count against a
+     * canary release.
+     */
+    public static final String NEEDS_RESTART = "needs restart to apply this version";
+
+    /**
      * The rollout status of one subscriber.
      *
      * @param id its id

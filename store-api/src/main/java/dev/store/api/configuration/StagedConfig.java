@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class StagedConfig implements AutoCloseable {
     // Only touched on the listener's thread.
     private Consumer<StoreException> onInterrupted = cause -> {};
     private Map<ConfigName, ConfigVersion> running = Map.of();
+    private final Map<ConfigName, ConfigVersion> awaitingRestart = new HashMap<>();
     private Map<ConfigName, ConfigVersion> tried = Map.of();
     private String failure = "";
     private boolean blamesRunning;
@@ -150,6 +152,11 @@ public final class StagedConfig implements AutoCloseable {
 
     /** Caches the versions and reports them as running. The result never completes if the subscription closes first. */
     public CompletableFuture<Void> accept(Snapshot snapshot) {
+        return accept(snapshot, Set.of());
+    }
+
+    /** Caches all versions too, but reports {@link Receipts#NEEDS_RESTART} for the named entries. */
+    public CompletableFuture<Void> accept(Snapshot snapshot, Set<ConfigName> needRestart) {
         return CompletableFuture.runAsync(
                 () -> {
                     // The cache would present an entry that has failed to load as absent.
@@ -159,11 +166,23 @@ public final class StagedConfig implements AutoCloseable {
                                     .containsAll(snapshot.unresolved().keySet())) {
                         subscriber.save(snapshot.versions());
                     }
-                    running = snapshot.versions();
+                    run(snapshot.versions(), needRestart);
                     tried = Map.of();
                     report();
                 },
                 subscriber::runOnListenerThread);
+    }
+
+    private void run(Map<ConfigName, ConfigVersion> versions, Set<ConfigName> needRestart) {
+        awaitingRestart.clear();
+        Map<ConfigName, ConfigVersion> applied = new HashMap<>(versions);
+        for (ConfigName name : needRestart) {
+            if (versions.containsKey(name)) {
+                awaitingRestart.put(name, versions.get(name));
+                applied.compute(name, (same, newer) -> running.get(name));
+            }
+        }
+        running = applied;
     }
 
     /** Reports a failure for each version of the snapshot that is not running already. The reason must not be empty. */
@@ -192,8 +211,9 @@ public final class StagedConfig implements AutoCloseable {
 
     private void report() {
         running.values().forEach(version -> subscriber.report(version, ""));
+        awaitingRestart.values().forEach(version -> subscriber.report(version, Receipts.NEEDS_RESTART));
         tried.forEach((name, version) -> {
-            ConfigVersion accepted = running.get(name);
+            ConfigVersion accepted = awaitingRestart.getOrDefault(name, running.get(name));
             if (blamesRunning || accepted == null || !accepted.isSameDelivery(version)) {
                 subscriber.report(version, failure);
             }

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.configuration.Receipts;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReceipt;
@@ -118,7 +119,7 @@ final class RolloutStatus {
             disconnected.remove(id);
             if (receipt.getRunningVersion() == receipt.getMeantVersion()) {
                 rejections.remove(id);
-            } else if (!receipt.getFailure().isEmpty()) {
+            } else if (!receipt.getFailure().isEmpty() && !receipt.getFailure().equals(Receipts.NEEDS_RESTART)) {
                 rejections.put(id, receipt);
             }
         }

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.subscription;
 
 import dev.store.api.Limits;
+import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKnown;
@@ -315,7 +316,7 @@ final class ConfigSubscriberState {
 
     /** A subscriber's error message, in the form that others may see. */
     String visibleFailure(String failure) {
-        return holdsSecret && !failure.isEmpty() ? WITHHELD : failure;
+        return holdsSecret && !failure.isEmpty() && !failure.equals(Receipts.NEEDS_RESTART) ? WITHHELD : failure;
     }
 
     /** Records an acknowledgement with its visible failure, and returns the versions to which that is attributed. */

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.subscription;
 
+import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigInstance;
@@ -52,7 +53,10 @@ public final class Subscriptions implements ConfigView.Listener {
             return;
         }
         String failure = subscriber.visibleFailure(ack.getFailure());
-        rejected(subscriber, subscriber.acknowledged(ack, failure, atMs), failure);
+        Map<EntryName, Long> blamed = subscriber.acknowledged(ack, failure, atMs);
+        if (!failure.equals(Receipts.NEEDS_RESTART)) {
+            rejected(subscriber, blamed, failure);
+        }
     }
 
     /** Reports a failure, in the form that others may see, for each version to which it is attributed. */
