@@ -7,6 +7,7 @@ import dev.store.api.access.Mode;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.StagedConfig;
 import dev.store.api.error.StoreException;
 import dev.store.testing.EmbeddedStore;
 import dev.store.testing.TestNamespace;
@@ -190,6 +191,39 @@ class ConfigImportTest {
                     "--store.endpoints=127.0.0.1:" + unresponsive.getLocalPort(),
                     "--store.config.patience=2s");
             assertThat(property(context, "a")).isEqualTo("cached");
+        }
+    }
+
+    @Test
+    void theResolvedCopiesOfAnEarlierReleaseServeUntilTheyAreReplaced() throws IOException {
+        publish("shared/db.yml", "password: new");
+        publish("spring/shop.yml", "pw: ${shared/db.yml:password}");
+        Path cache = directory.resolve("cache");
+        Path subscription =
+                cache.resolve(Integer.toHexString(List.of("spring/shop.yml").hashCode()));
+        try (StagedConfig stored = namespace
+                .client()
+                .config()
+                .follow()
+                .entry("spring/shop.yml")
+                .cachedIn(subscription)
+                .stage(() -> {})) {
+            stored.ready().join();
+            stored.accept(stored.snapshot()).join();
+        }
+        Path copy = Files.createDirectories(cache.resolve("resolved/" + namespace.name() + "/spring"))
+                .resolve("shop.yml");
+        Files.writeString(copy, "spring/shop.yml\nYAML\npw: old");
+        Files.writeString(directory.resolve("application.properties"), "spring.config.import=store:spring/shop.yml");
+        String setting = "--store.config.cache=" + cache;
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String[] offline = {
+                setting, "--store.endpoints=127.0.0.1:" + unresponsive.getLocalPort(), "--store.config.patience=2s"
+            };
+            assertThat(property(start(offline), "pw")).isEqualTo("old");
+            start(setting);
+            Poll.until(() -> assertThat(copy).doesNotExist());
+            assertThat(property(start(offline), "pw")).isEqualTo("new");
         }
     }
 

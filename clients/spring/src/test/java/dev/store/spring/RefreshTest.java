@@ -2,6 +2,7 @@ package dev.store.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.store.api.configuration.ConfigClient;
 import dev.store.api.configuration.ConfigFormat;
@@ -29,11 +30,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -45,6 +51,7 @@ import org.springframework.util.StringUtils;
 @StoreTest
 class RefreshTest {
     private static final String MAIN = "spring/shop.yml";
+    private static final String SECRET = "vault/shop.yml";
     private static final List<String> ENTRIES =
             List.of("shop", "shop", "application", "shop-prod", "application-prod", "shop-eu", "sale");
     private static final List<String> KEYS =
@@ -176,7 +183,7 @@ class RefreshTest {
                             "spring.config.import: none.yml",
                             "spring/none.yml",
                             "fee: ${shared/none.yml:fee}",
-                            "shared/none.yml"))
+                            "cannot resolve a placeholder"))
                     .forEach((line, reason) -> {
                         publish(MAIN, "shop.pool.size: 9\n" + line);
                         awaitRejected(MAIN, reason);
@@ -254,6 +261,90 @@ class RefreshTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRotatedSecretReachesEveryEntryOfTheEnvironment(boolean legacyBootstrap) {
+        publishSecret("{fee: 3, max: 20, size: 5}");
+        publish("spring/application.yml", "fee: ${vault/shop.yml:fee}");
+        publish("spring/shop-prod.yml", "shop.max: ${vault/shop.yml:max}");
+        publish("spring/sale.yml", "spare.size: ${vault/shop.yml:size}");
+        publish(MAIN, "spring.config.import: sale.yml");
+        try (ConfigurableApplicationContext running =
+                start("running", "--spring.cloud.bootstrap.enabled=" + legacyBootstrap)) {
+            publishSecret("{fee: 4, max: 21, size: 6}");
+            Poll.until(() -> assertThat(config.receipts(SECRET).join().subscribers())
+                    .isNotEmpty()
+                    .allMatch(one -> one.running() == 2));
+            assertThat(state(running)).contains("21 [default] {} 1 6 4");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aRejectedSecretIsInNeitherTheRolloutStatusNorTheLog(CapturedOutput output) {
+        publishSecret("max: 20");
+        publish(MAIN, "shop.max: ${vault/shop.yml:max}");
+        try (ConfigurableApplicationContext running = start("running")) {
+            publishSecret("max: correct-horse");
+            awaitRejected(SECRET, "rejected");
+            Poll.until(() -> assertThat(output.getAll()).contains("for the property shop.max"));
+            Throwable manual = catchThrowable(running.getBean(ContextRefresher.class)::refresh);
+            LoggerFactory.getLogger(RefreshTest.class).error("as the actuator would log it", manual);
+            assertThat(manual).isNotNull();
+            assertThat(output.getAll()
+                            + config.receipts(SECRET).join()
+                            + config.receipts(MAIN).join())
+                    .doesNotContain("correct-horse");
+        }
+    }
+
+    @Test
+    void aValueThatOnlyAStartAppliesNeedsARestart() {
+        String fixed = "fixed.size: ${random.int(1,999999)}\n";
+        publish("spring/application.yml", fixed + "fee: 1");
+        publish(MAIN, "size: 1");
+        try (ConfigurableApplicationContext running = start("running")) {
+            int fee = 1;
+            for (String line :
+                    List.of("fixed.size: ${size}", "pause: 2s", "server.port: 1", "spring.profiles.include: eu")) {
+                publish(MAIN, "size: 1\n" + line);
+                awaitNeedsRestart(MAIN);
+                // Another entry is applied meanwhile, and a further change does not hide the missed value.
+                publish("spring/application.yml", fixed + "fee: " + ++fee);
+                awaitAccepted("spring/application.yml");
+                assertThat(fee(running)).isEqualTo(fee);
+                publish(MAIN, "size: 1\nshop.max: 30\n" + line);
+                Poll.until(() -> assertThat(running.getBean(Shop.Settings.class).getMax())
+                        .isEqualTo(30));
+                awaitNeedsRestart(MAIN);
+                publish(MAIN, "size: 1\nshop.max: 20");
+                awaitAccepted(MAIN);
+            }
+        }
+    }
+
+    @Test
+    void aCanaryThatNeedsARestartIsNotAbortedAndRunsAfterTheRestart() {
+        publishSecret("size: 1");
+        publish(MAIN, "fixed.size: ${vault/shop.yml:size}");
+        try (ConfigurableApplicationContext running = start("running")) {
+            config.startGray(
+                            Draft.of(SECRET, "size: 2").as(ConfigFormat.YAML).secret(),
+                            GrayRule.instances("running"),
+                            1)
+                    .join();
+            awaitNeedsRestart(SECRET);
+            assertThat(running.getBean(Shop.Fixed.class).size()).isEqualTo(1);
+        }
+        try (ConfigurableApplicationContext restarted = start("running")) {
+            assertThat(restarted.getBean(Shop.Fixed.class).size()).isEqualTo(2);
+            Poll.until(() -> assertThat(config.receipts(SECRET).join().subscribers())
+                    .singleElement()
+                    .matches(one ->
+                            one.meant() == 2 && one.upToDate() && one.failure().isEmpty()));
+        }
+    }
+
     @Test
     void jsonThatIsNotYamlIsRead() {
         String unusual = "a \u0085 \u2028\u007f😀";
@@ -284,6 +375,16 @@ class RefreshTest {
                                 && !one.upToDate()
                                 && one.failure().contains(reason),
                         reason));
+    }
+
+    private void awaitNeedsRestart(String entry) {
+        Poll.until(() -> assertThat(config.receipts(entry).join().subscribers())
+                .singleElement()
+                .matches(one -> !one.upToDate() && one.failure().startsWith("needs restart")));
+    }
+
+    private void publishSecret(String content) {
+        config.publish(Draft.of(SECRET, content).as(ConfigFormat.YAML).secret()).join();
     }
 
     private static int fee(ConfigurableApplicationContext context) {

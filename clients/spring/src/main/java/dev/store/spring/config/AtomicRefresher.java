@@ -86,7 +86,7 @@ final class AtomicRefresher extends ConfigDataContextRefresher {
         try {
             apply(previous, keys, withScope);
         } catch (RuntimeException e) {
-            LOG.error("a bean or a listener also fails with the previous configuration", e);
+            LOG.error("a bean or a listener also fails with the previous configuration", entries.printable(e));
         }
     }
 

@@ -1,33 +1,37 @@
 package dev.store.spring.config;
 
+import dev.store.api.configuration.CachedEntries;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigPlan;
-import dev.store.api.files.PrivateFiles;
+import dev.store.api.configuration.ConfigVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * The on-disk configuration cache, in the directory that {@code store.config.cache} names. Each subscription has a
- * subdirectory, which the Java client maintains. For each entry that contains placeholders, the subdirectory
- * {@code resolved} has a copy in which they are replaced by their values.
+ * subdirectory, which the Java client maintains.
+ *
+ * <p>Earlier releases cached the entries as they are stored, and kept a copy of those with placeholders, with the values
+ * inserted, in the subdirectory {@code resolved}. These files serve until a resolved subscription has replaced them.
  */
 final class CacheDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(CacheDirectory.class);
 
+    /** A placeholder of Store has a slash and follows an odd number of dollar signs. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\$)(?:\\$\\$)*+\\$\\{[\\w.@-]*+/[\\w.@-]*+[:}]");
+
     private final Path root;
-    private final Path resolved;
+    private final String namespace;
     private final boolean withSecrets;
 
     /** Whether an earlier release has written the directory. It left nothing for a subscription that had no entries. */
@@ -37,14 +41,14 @@ final class CacheDirectory {
     CacheDirectory(Path root, String namespace, boolean withSecrets) {
         this.withSecrets = withSecrets;
         this.root = root;
-        this.resolved = root.resolve("resolved").resolve(namespace.isEmpty() ? "default" : namespace);
+        this.namespace = namespace.isEmpty() ? "default" : namespace;
         this.fromEarlierRelease = hasOnlyUnmarkedEntries(root);
     }
 
     /** The Java client of this release writes a file {@code .complete} beside the entries; earlier ones did not. */
     private static boolean hasOnlyUnmarkedEntries(Path root) {
-        // Cached entries are SUBSCRIPTION/NAMESPACE/GROUP/NAME.config.
-        try (Stream<Path> walk = Files.walk(root, 4)) {
+        // Cached entries are SUBSCRIPTION/[.resolved/]NAMESPACE/GROUP/NAME.config.
+        try (Stream<Path> walk = Files.walk(root, 5)) {
             List<String> files = walk.map(Path::toString).toList();
             return files.stream().anyMatch(file -> file.endsWith(".config"))
                     && files.stream().noneMatch(file -> file.endsWith(".complete"));
@@ -71,54 +75,49 @@ final class CacheDirectory {
         return fromEarlierRelease && !Files.exists(of(resource));
     }
 
-    Optional<EntryContent> readResolved(String entry) {
+    /** Returns what an earlier release has saved for a resource, if that is complete. */
+    Optional<List<EntryContent>> readEarlier(EntryResource resource) {
+        return CachedEntries.read(of(resource), namespace, resource.entries()).flatMap(versions -> {
+            List<EntryContent> contents = new ArrayList<>();
+            for (ConfigVersion version : versions) {
+                if (version.text().contains("$${")
+                        || PLACEHOLDER.matcher(version.text()).find()) {
+                    readResolvedCopy(version.name().toString()).ifPresent(contents::add);
+                } else {
+                    contents.add(EntryContent.of(version));
+                }
+            }
+            return contents.size() == versions.size() ? Optional.of(contents) : Optional.empty();
+        });
+    }
+
+    /** The file does not say whether it holds a secret, so it counts as one. */
+    private Optional<EntryContent> readResolvedCopy(String entry) {
         try {
-            String[] parts = Files.readString(resolved.resolve(entry)).split("\n", 3);
+            String[] parts = Files.readString(resolvedCopy(entry)).split("\n", 3);
             // The name differs if the file system ignores case.
             return parts.length == 3 && parts[0].equals(entry)
-                    ? Optional.of(new EntryContent(entry, ConfigFormat.valueOf(parts[1]), parts[2], false))
+                    ? Optional.of(new EntryContent(entry, ConfigFormat.valueOf(parts[1]), parts[2], true))
                     : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    void writeResolved(EntryContent content) {
-        if (content.secret() && !withSecrets) {
-            removeResolved(content.name());
-            return;
-        }
-        if (readResolved(content.name())
-                .filter(saved ->
-                        saved.format() == content.format() && saved.text().equals(content.text()))
-                .isPresent()) {
-            return;
-        }
-        Path file = resolved.resolve(content.name());
-        Path part = resolved.resolve("." + UUID.randomUUID());
-        String text = content.name() + "\n" + content.format() + "\n" + content.text();
+    private Path resolvedCopy(String entry) {
+        return root.resolve("resolved").resolve(namespace).resolve(entry);
+    }
+
+    /** Deletes what an earlier release has saved for a resource. It is outdated now, and may hold secrets. */
+    void removeEarlier(EntryResource resource) {
         try {
-            Files.createDirectories(file.getParent());
-            PrivateFiles.write(part, text.getBytes(StandardCharsets.UTF_8));
-            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                channel.force(true);
+            if (FileSystemUtils.deleteRecursively(of(resource).resolve(namespace))) {
+                for (String entry : resource.entries()) {
+                    Files.deleteIfExists(resolvedCopy(entry));
+                }
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("cannot save {} in store.config.cache: {}", content.name(), e.toString());
-            delete(part);
-        }
-    }
-
-    void removeResolved(String entry) {
-        delete(resolved.resolve(entry));
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}", file, e.toString());
+            LOG.warn("cannot delete outdated files in store.config.cache: {}", e.toString());
         }
     }
 }

@@ -1,6 +1,9 @@
 package dev.store.spring.config;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Refreshes the beans with {@code @ConfigurationProperties} or {@code @RefreshScope} when an entry changes, and warns about
- * constructor-bound properties, which keep their values.
+ * values that need a restart.
  */
 public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRefresher.class);
@@ -70,12 +73,14 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             }
             Set<String> keys = refreshBeans(running);
             LOG.info("configuration has changed: {}", keys);
-            ImmutableProperties.missed(running, keys)
-                    .forEach((bean, missed) -> LOG.warn(
-                            "{} keeps its old values of {} until the application restarts, because Spring Cloud cannot"
-                                    + " refresh records or constructor-bound classes; use a class with setters",
-                            bean,
-                            missed));
+            Map<String, Set<String>> missed = new TreeMap<>();
+            entries.missed().forEach(value -> missed.computeIfAbsent(value.holder(), holder -> new TreeSet<>())
+                    .add(value.key()));
+            missed.forEach((holder, values) -> LOG.warn(
+                    "{} keeps its old values of {} until the application restarts; only classes with setters and beans"
+                            + " with @RefreshScope are refreshed",
+                    holder,
+                    values));
         } catch (RuntimeException e) {
             if (running.isActive()) {
                 LOG.error("rejected the changed configuration; the application keeps its previous values", e);

@@ -64,6 +64,10 @@ final class DetachedEnvironment extends AbstractEnvironment {
         return keys;
     }
 
+    Set<String> keys() {
+        return values().keySet();
+    }
+
     private Map<String, String> values() {
         Map<String, String> values = new HashMap<>();
         sources(this).forEach(source -> collect(source, values));

@@ -195,7 +195,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         application.addApplicationListener(event -> {
             if (event instanceof ContextRefreshedEvent refreshed
                     && application.equals(refreshed.getApplicationContext())) {
-                entries.accept();
+                entries.started(application);
             }
         });
     }

@@ -3,8 +3,8 @@ package dev.store.spring.config;
 import dev.store.api.configuration.ConfigName;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.StagedConfig;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,63 +18,61 @@ final class EntryVersions {
     private static final long CACHE_WRITE_SECONDS = 5;
 
     private final Map<StagedConfig, StagedConfig.Snapshot> snapshots = new HashMap<>();
-    private final Set<StagedConfig> used = new HashSet<>();
+    private final Map<EntryResource, StagedConfig> used = new HashMap<>();
 
     /** What each import has given to Spring. */
     final Map<EntryResource, List<EntryContent>> contents = new LinkedHashMap<>();
 
-    /** The entries that have placeholders, with the values inserted. */
-    final Map<String, EntryContent> resolved = new HashMap<>();
-
-    /** The number of changes that had been reported before these versions were taken. */
-    final long changes;
-
-    /** Whether some content may belong to another version than the snapshot's. It is then not acknowledged. */
-    boolean provisional;
-
-    EntryVersions(long changes, List<StagedConfig> open) {
-        this.changes = changes;
+    EntryVersions(List<StagedConfig> open) {
         open.forEach(subscription -> snapshots.put(subscription, subscription.snapshot()));
     }
 
-    StagedConfig.Snapshot read(StagedConfig subscription) {
-        used.add(subscription);
+    StagedConfig.Snapshot read(EntryResource resource, StagedConfig subscription) {
+        used.put(resource, subscription);
+        return read(subscription);
+    }
+
+    private StagedConfig.Snapshot read(StagedConfig subscription) {
         return snapshots.computeIfAbsent(subscription, StagedConfig::snapshot);
     }
 
     boolean uses(StagedConfig subscription) {
-        return used.contains(subscription);
+        return used.containsValue(subscription);
     }
 
-    /** Acknowledges the versions, and waits until they are in the cache. */
-    void accept(@Nullable CacheDirectory cache) {
-        if (provisional) {
-            return;
-        }
+    /** The contents of all imports, by entry name. */
+    Map<String, EntryContent> byName() {
+        Map<String, EntryContent> byName = new HashMap<>();
+        contents.values().forEach(list -> list.forEach(content -> byName.put(content.name(), content)));
+        return byName;
+    }
+
+    /** Whether an error could quote a secret. The application itself decrypts a value with {@code {cipher}}. */
+    boolean holdSecret() {
+        return byName().values().stream()
+                        .anyMatch(content -> content.secret() || content.text().contains("{cipher}"))
+                || snapshots.values().stream()
+                        .flatMap(snapshot -> snapshot.versions().values().stream())
+                        .anyMatch(ConfigVersion::secret);
+    }
+
+    /** Reports the versions as running, except those that need a restart, and waits until all are in the cache. */
+    void accept(@Nullable CacheDirectory cache, Set<ConfigName> needRestart) {
+        List<CompletableFuture<Void>> saves = new ArrayList<>();
+        used.forEach((resource, subscription) -> {
+            StagedConfig.Snapshot snapshot = read(subscription);
+            CompletableFuture<Void> saved = subscription.accept(snapshot, needRestart);
+            saves.add(
+                    cache != null && snapshot.confirmed() ? saved.thenRun(() -> cache.removeEarlier(resource)) : saved);
+        });
         if (cache != null) {
-            resolved.values().forEach(cache::writeResolved);
-        }
-        CompletableFuture<Void> saved = CompletableFuture.allOf(snapshots.entrySet().stream()
-                .filter(one -> uses(one.getKey()))
-                .map(one -> one.getKey().accept(one.getValue()))
-                .toArray(CompletableFuture<?>[]::new));
-        if (cache != null) {
-            saved.completeOnTimeout(null, CACHE_WRITE_SECONDS, TimeUnit.SECONDS).join();
-            snapshots.values().stream()
-                    .flatMap(snapshot -> snapshot.versions().keySet().stream())
-                    .map(ConfigName::toString)
-                    .filter(entry -> !resolved.containsKey(entry))
-                    .forEach(cache::removeResolved);
+            CompletableFuture.allOf(saves.toArray(CompletableFuture<?>[]::new))
+                    .completeOnTimeout(null, CACHE_WRITE_SECONDS, TimeUnit.SECONDS)
+                    .join();
         }
     }
 
-    /** Spring's errors quote values. Callers without the action reveal can read the rollout status. */
     void reject(String reason) {
-        boolean secret = snapshots.values().stream()
-                .flatMap(snapshot -> snapshot.versions().values().stream())
-                .anyMatch(ConfigVersion::secret);
-        String shown =
-                secret ? "rejected; the application reads secret entries, so only its own log has the reason" : reason;
-        snapshots.forEach((subscription, snapshot) -> subscription.reject(snapshot, shown));
+        snapshots.forEach((subscription, snapshot) -> subscription.reject(snapshot, reason));
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.spring.config;
 
 import dev.store.api.client.StoreClient;
-import dev.store.api.configuration.ConfigVersion;
+import dev.store.api.configuration.ConfigName;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.StagedConfig;
 import dev.store.api.error.ErrorCode;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
-import org.springframework.core.NestedExceptionUtils;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * The application's imported entries: the versions that it runs, and the subscriptions that deliver newer ones. A version is
@@ -30,23 +31,33 @@ import org.springframework.core.NestedExceptionUtils;
 public final class FollowedEntries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEntries.class);
     private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+    private static final String WITHHELD =
+            "rejected; the application reads secret entries, so only its own log has the reason";
 
     private final StoreClient client;
     private final @Nullable CacheDirectory cache;
     private final Subscriptions subscriptions;
-    private final Placeholders placeholders;
     private final AtomicLong changes = new AtomicLong();
     private final AtomicBoolean retryPlanned = new AtomicBoolean();
     private volatile Runnable listener = () -> {};
 
     /** The versions that the application runs. Guarded by this. */
-    private EntryVersions accepted = new EntryVersions(0, List.of());
+    private EntryVersions accepted = new EntryVersions(List.of());
 
     /** The versions that Spring reads. They differ from accepted only during the start or a refresh. Guarded by this. */
-    private EntryVersions current = new EntryVersions(0, List.of());
+    private EntryVersions current = new EntryVersions(List.of());
 
     /** Why the start has read an import without the cluster. Logging is not set up at that time. Guarded by this. */
     private @Nullable String offlineReason;
+
+    /** Set when the application has started. Guarded by this. */
+    private @Nullable ConfigurableApplicationContext application;
+
+    /** Set at the first refresh, because an application may add property sources after its start. Guarded by this. */
+    private @Nullable StartValues startValues;
+
+    /** Guarded by this. */
+    private final PendingRestart restart = new PendingRestart();
 
     FollowedEntries(
             StoreClient client, String namespace, ConfigProperties settings, Identity identity, boolean cacheSecrets) {
@@ -56,7 +67,6 @@ public final class FollowedEntries implements AutoCloseable {
                 ? null
                 : new CacheDirectory(Path.of(directory), namespace, cacheSecrets);
         this.subscriptions = new Subscriptions(client, settings, identity, cache, this::reportChange);
-        this.placeholders = new Placeholders(client, identity, subscriptions, cache);
     }
 
     /** The client that reads the entries. */
@@ -82,20 +92,17 @@ public final class FollowedEntries implements AutoCloseable {
      */
     synchronized List<EntryContent> read(EntryResource resource) {
         StagedConfig subscription = subscriptions.ofImport(resource);
-        StagedConfig.Snapshot snapshot = current.read(subscription);
+        StagedConfig.Snapshot snapshot = current.read(resource, subscription);
         if (!snapshot.confirmed() && accepted.contents.isEmpty() && offlineReason == null) {
             offlineReason = subscription
                     .lastError()
                     .map(error -> Objects.toString(error.getMessage(), ""))
                     .orElse("no member responded in time");
         }
-        List<EntryContent> contents = new ArrayList<>();
-        for (String entry : resource.entries()) {
-            ConfigVersion version = snapshot.version(entry).orElse(null);
-            if (version != null) {
-                contents.add(placeholders.content(version, current, accepted.contents.isEmpty()));
-            }
-        }
+        List<EntryContent> contents = (cache == null || snapshot.confirmed()
+                        ? Optional.<List<EntryContent>>empty()
+                        : cache.readEarlier(resource))
+                .orElseGet(() -> contents(resource, snapshot));
         boolean first = snapshot.confirmed() && !accepted.contents.containsKey(resource);
         boolean missing = contents.isEmpty()
                 && !resource.optional()
@@ -104,6 +111,23 @@ public final class FollowedEntries implements AutoCloseable {
             throw new ConfigDataResourceNotFoundException(resource);
         }
         current.contents.put(resource, contents);
+        return contents;
+    }
+
+    /** Spring must never see a placeholder of Store, because it would read the key after the colon as a default value. */
+    private static List<EntryContent> contents(EntryResource resource, StagedConfig.Snapshot snapshot) {
+        List<EntryContent> contents = new ArrayList<>();
+        for (String entry : resource.entries()) {
+            StoreException cause = snapshot.unresolved().get(ConfigName.of(entry));
+            if (cause != null) {
+                throw new StoreException(
+                        cause.code(),
+                        "cannot resolve the placeholders of " + entry + ": " + cause.getMessage(),
+                        cause.details(),
+                        cause);
+            }
+            snapshot.version(entry).map(EntryContent::of).ifPresent(contents::add);
+        }
         return contents;
     }
 
@@ -140,6 +164,9 @@ public final class FollowedEntries implements AutoCloseable {
 
     /** Runs a refresh on the newest versions. Accepts them if it returns, and rejects them if it throws. */
     synchronized Set<String> attempt(Supplier<Set<String>> refresh) {
+        if (startValues == null && application != null) {
+            startValues = new StartValues(application);
+        }
         begin();
         try {
             Set<String> keys = refresh.get();
@@ -147,43 +174,56 @@ public final class FollowedEntries implements AutoCloseable {
                 // Another refresher may read the entries in a second application.
                 accepted.contents.keySet().forEach(this::read);
             }
+            if (startValues != null) {
+                restart.refreshed(accepted.byName(), current.byName(), startValues.missed());
+            }
             accept();
             return keys;
         } catch (RuntimeException e) {
             reject(e);
-            throw e;
+            throw printable(e);
         } finally {
             current = accepted;
         }
     }
 
-    private void begin() {
-        current = new EntryVersions(changes.get(), subscriptions.all());
-        if (changes.get() == accepted.changes && !accepted.provisional) {
-            // A refresh for another reason must not need the cluster.
-            current.resolved.putAll(accepted.resolved);
-        }
+    /** Returns a failure of the current refresh in a form that may be logged. Store's own errors quote no values. */
+    synchronized RuntimeException printable(RuntimeException failure) {
+        return holdsSecret() && !(failure instanceof StoreException) ? Failures.withoutMessages(failure) : failure;
     }
 
-    /** Notes that the application runs the versions that it has read. */
-    synchronized void accept() {
+    private boolean holdsSecret() {
+        return current.holdSecret() || accepted.holdSecret();
+    }
+
+    /** The values that the application takes only at its next start. */
+    synchronized Set<StartValues.Missed> missed() {
+        return restart.missed();
+    }
+
+    private void begin() {
+        current = new EntryVersions(subscriptions.all());
+    }
+
+    /** Notes that the application has started with the versions that it has read. */
+    synchronized void started(ConfigurableApplicationContext context) {
+        application = context;
+        accept();
+    }
+
+    private void accept() {
         if (offlineReason != null) {
             LOG.warn("started with cached or local configuration, which may be outdated: {}", offlineReason);
             offlineReason = null;
         }
         accepted = current;
         subscriptions.retain(accepted::uses);
-        accepted.accept(cache);
-        if (accepted.provisional) {
-            retryLater();
-        }
+        accepted.accept(cache, restart.entries());
     }
 
     private void reject(RuntimeException failure) {
-        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-        String text = Objects.toString(failure.getMessage(), "");
-        boolean namesCause = cause.getMessage() != null && !text.isBlank() && text.contains(cause.getMessage());
-        current.reject(namesCause ? text : cause + "; " + text);
+        // Callers without the action reveal can read the rollout status.
+        current.reject(holdsSecret() ? WITHHELD : Failures.describe(failure));
         // A change of an entry that only the rejected versions import can make them valid.
         subscriptions.retain(subscription -> accepted.uses(subscription) || current.uses(subscription));
         if (failure instanceof StoreException e

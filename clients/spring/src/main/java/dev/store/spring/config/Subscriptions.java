@@ -15,10 +15,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The open subscriptions of an application: one for each import, and one for each entry that a placeholder names. */
+/** The open subscriptions of an application: one for each import. They deliver entries with Store's placeholders resolved. */
 final class Subscriptions implements AutoCloseable {
     private static final Duration CACHE_AFTER = Duration.ofSeconds(3);
     private static final Duration CACHE_AFTER_IN_OUTAGE = Duration.ofMillis(100);
@@ -29,7 +28,6 @@ final class Subscriptions implements AutoCloseable {
     private final @Nullable CacheDirectory cache;
     private final Runnable onChange;
     private final Map<EntryResource, StagedConfig> imports = new ConcurrentHashMap<>();
-    private final Map<String, StagedConfig> references = new ConcurrentHashMap<>();
 
     Subscriptions(
             StoreClient client,
@@ -45,8 +43,7 @@ final class Subscriptions implements AutoCloseable {
     }
 
     List<StagedConfig> all() {
-        return Stream.concat(imports.values().stream(), references.values().stream())
-                .toList();
+        return List.copyOf(imports.values());
     }
 
     /**
@@ -63,28 +60,24 @@ final class Subscriptions implements AutoCloseable {
         return subscription;
     }
 
-    StagedConfig ofReference(String entry) {
-        return references.computeIfAbsent(entry, name -> {
-            StagedConfig subscription =
-                    client.config().follow().as(identity).entry(name).stage(onChange);
-            await(subscription, shortWait());
-            return subscription;
-        });
-    }
-
     private StagedConfig subscribe(EntryResource resource) {
-        ConfigPlan plan = client.config().follow().as(identity);
+        ConfigPlan plan = client.config().follow().as(identity).resolved();
         for (String entry : resource.entries()) {
             plan = plan.entry(entry);
         }
         boolean mayBeEmpty = resource.optional();
+        Duration timeout = settings.patience();
         if (cache != null) {
+            if (cache.readEarlier(resource).isPresent()) {
+                mayBeEmpty = true;
+                timeout = shortWait();
+            }
             mayBeEmpty |= cache.wasEmptyInEarlierRelease(resource);
             plan = cache.attach(plan, resource).cacheAfter(shortWait());
         }
         StagedConfig subscription = plan.stage(onChange);
         // Entries that arrive after the timeout are ordinary changes.
-        if (!await(subscription, settings.patience()) && !mayBeEmpty) {
+        if (!await(subscription, timeout) && !mayBeEmpty) {
             subscription.close();
             throw importFailure(subscription.lastError().orElse(null));
         }
@@ -135,7 +128,6 @@ final class Subscriptions implements AutoCloseable {
     void retain(Predicate<StagedConfig> needed) {
         all().stream().filter(needed.negate()).forEach(StagedConfig::close);
         imports.values().removeIf(needed.negate());
-        references.values().removeIf(needed.negate());
     }
 
     @Override

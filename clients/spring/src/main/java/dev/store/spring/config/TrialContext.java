@@ -1,11 +1,7 @@
 package dev.store.spring.config;
 
-import java.lang.reflect.Executable;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,8 +10,6 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
@@ -31,9 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigUtils;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
-import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -157,14 +149,11 @@ final class TrialContext implements AutoCloseable {
             }
         }
         notCopied.forEach((name, type) -> {
-            for (DependencyDescriptor point : injectionPoints(name, type)) {
-                if (beans.getAutowireCandidateResolver().getSuggestedValue(point) instanceof String value
-                        && !environment
-                                .resolvePlaceholders(value)
-                                .equals(running.environment.resolvePlaceholders(value))) {
-                    RuntimeException failure = tryToInject(point);
-                    if (failure != null && running.tryToInject(point) == null) {
-                        throw new BeanCreationException(name, "cannot inject " + value, failure);
+            for (ValueInjection injection : ValueInjection.of(live, name, type)) {
+                if (injection.differs(environment, running.environment)) {
+                    RuntimeException failure = tryToInject(injection.point());
+                    if (failure != null && running.tryToInject(injection.point()) == null) {
+                        throw new BeanCreationException(name, "cannot inject " + injection.expression(), failure);
                     }
                 }
             }
@@ -178,32 +167,6 @@ final class TrialContext implements AutoCloseable {
         } catch (RuntimeException e) {
             return e;
         }
-    }
-
-    private List<DependencyDescriptor> injectionPoints(String name, Class<?> type) {
-        List<DependencyDescriptor> points = new ArrayList<>();
-        List<Executable> executables = new ArrayList<>();
-        Method factory = ((RootBeanDefinition) live.getMergedBeanDefinition(name)).getResolvedFactoryMethod();
-        try {
-            executables.addAll(factory == null ? List.of(type.getDeclaredConstructors()) : List.of(factory));
-            ReflectionUtils.doWithMethods(
-                    type,
-                    executables::add,
-                    method -> method.isAnnotationPresent(Value.class) || method.isAnnotationPresent(Autowired.class));
-            ReflectionUtils.doWithFields(
-                    type,
-                    field -> points.add(new DependencyDescriptor(field, true)),
-                    field -> field.isAnnotationPresent(Value.class));
-        } catch (IllegalStateException | LinkageError e) {
-            // The class refers to an optional library that is missing.
-            return List.of();
-        }
-        for (Executable executable : executables) {
-            for (int i = 0; i < executable.getParameterCount(); i++) {
-                points.add(new DependencyDescriptor(MethodParameter.forExecutable(executable, i), true));
-            }
-        }
-        return points;
     }
 
     @Override
