@@ -128,7 +128,7 @@ test("history compares any two versions, rolls back, and restores a deleted entr
     await publish('a: "${shop/limits.yaml:max}"', "", { key: { group: "app", name: "uses.yaml" } });
     await publish('a: "$${shop/limits.yaml}"', "", { key: { group: "app", name: "escaped.yaml" } });
     await button(page, "Delete").click();
-    await expect(page.getByRole("dialog")).toContainText("Placeholders in app/uses.yaml refer to this entry");
+    await expect(page.getByRole("dialog")).toContainText("This entry is used by app/uses.yaml.");
     await confirm(page, "Delete", "unused");
     await expect(page.getByRole("row", { name: /Version 5/ })).toContainText("Deletion");
     await expect(stored()).rejects.toThrow("CONFIG_NOT_FOUND");

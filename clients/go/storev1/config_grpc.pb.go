@@ -32,6 +32,7 @@ const (
 	Config_List_FullMethodName         = "/store.v1.Config/List"
 	Config_Browse_FullMethodName       = "/store.v1.Config/Browse"
 	Config_Validate_FullMethodName     = "/store.v1.Config/Validate"
+	Config_References_FullMethodName   = "/store.v1.Config/References"
 	Config_Search_FullMethodName       = "/store.v1.Config/Search"
 	Config_Delete_FullMethodName       = "/store.v1.Config/Delete"
 	Config_Purge_FullMethodName        = "/store.v1.Config/Purge"
@@ -77,6 +78,9 @@ type ConfigClient interface {
 	// positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
 	// read and write permission on the entry.
 	Validate(ctx context.Context, in *ConfigValidateRequest, opts ...grpc.CallOption) (*ConfigValidateResponse, error)
+	// Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+	// not exist. Needs read permission on it.
+	References(ctx context.Context, in *ConfigReferencesRequest, opts ...grpc.CallOption) (*ConfigReferencesResponse, error)
 	// Searches the content of the newest versions.
 	Search(ctx context.Context, in *ConfigSearchRequest, opts ...grpc.CallOption) (*ConfigSearchResponse, error)
 	// Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained.
@@ -188,6 +192,15 @@ func (c *configClient) Browse(ctx context.Context, in *ConfigBrowseRequest, opts
 func (c *configClient) Validate(ctx context.Context, in *ConfigValidateRequest, opts ...grpc.CallOption) (*ConfigValidateResponse, error) {
 	out := new(ConfigValidateResponse)
 	err := c.cc.Invoke(ctx, Config_Validate_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *configClient) References(ctx context.Context, in *ConfigReferencesRequest, opts ...grpc.CallOption) (*ConfigReferencesResponse, error) {
+	out := new(ConfigReferencesResponse)
+	err := c.cc.Invoke(ctx, Config_References_FullMethodName, in, out, opts...)
 	if err != nil {
 		return nil, err
 	}
@@ -419,6 +432,9 @@ type ConfigServer interface {
 	// positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
 	// read and write permission on the entry.
 	Validate(context.Context, *ConfigValidateRequest) (*ConfigValidateResponse, error)
+	// Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+	// not exist. Needs read permission on it.
+	References(context.Context, *ConfigReferencesRequest) (*ConfigReferencesResponse, error)
 	// Searches the content of the newest versions.
 	Search(context.Context, *ConfigSearchRequest) (*ConfigSearchResponse, error)
 	// Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained.
@@ -502,6 +518,9 @@ func (UnimplementedConfigServer) Browse(context.Context, *ConfigBrowseRequest) (
 }
 func (UnimplementedConfigServer) Validate(context.Context, *ConfigValidateRequest) (*ConfigValidateResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Validate not implemented")
+}
+func (UnimplementedConfigServer) References(context.Context, *ConfigReferencesRequest) (*ConfigReferencesResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method References not implemented")
 }
 func (UnimplementedConfigServer) Search(context.Context, *ConfigSearchRequest) (*ConfigSearchResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Search not implemented")
@@ -662,6 +681,24 @@ func _Config_Validate_Handler(srv interface{}, ctx context.Context, dec func(int
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ConfigServer).Validate(ctx, req.(*ConfigValidateRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Config_References_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigReferencesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).References(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_References_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).References(ctx, req.(*ConfigReferencesRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1060,6 +1097,10 @@ var Config_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Validate",
 			Handler:    _Config_Validate_Handler,
+		},
+		{
+			MethodName: "References",
+			Handler:    _Config_References_Handler,
 		},
 		{
 			MethodName: "Search",

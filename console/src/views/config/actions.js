@@ -2,11 +2,10 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { count } from "../../core/format.js";
-import { canReadAll } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
-import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS, searchContents } from "./entry.js";
+import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
 import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
 import { guardProtection } from "./protection.js";
 import { approvalNotice, Writer } from "./writer.js";
@@ -92,23 +91,17 @@ export async function deleteEntry(target, version) {
 }
 
 /**
- * Names the entries whose placeholders refer to an entry.
+ * Names the entries that use an entry.
  * @param {Target} target
  */
-async function referenceWarning({ namespace, key }) {
-    // A placeholder follows an odd number of dollar signs.
-    const pattern = String.raw`(^|[^$])(\$\$)*\$\{\Q${pathOf(key)}\E[:}]`;
-    const { matches, more } = await searchContents({ namespace, pattern, regex: true }, 1000);
-    const paths = [...new Set(matches.map((match) => pathOf(match.key)))].filter((path) => path !== pathOf(key));
-    const names = paths.slice(0, 10).join(", ") + (more || paths.length > 10 ? " and others" : "");
-    return [
-        paths.length
-            ? notice("warning", `Placeholders in ${names} refer to this entry. Reads that resolve them will fail.`)
-            : nothing,
-        canReadAll("configuration", namespace, "")
-            ? nothing
-            : html`<p class="muted">Entries that you may not read were not checked for placeholders.</p>`,
-    ];
+async function referenceWarning(target) {
+    const { used_by: users, hidden_users: hidden } = await call("config/references", target);
+    const names = users.slice(0, 10).map((user) => pathOf(user.key));
+    if (users.length > 10) names.push("others");
+    if (hidden) names.push(`${count(hidden, "entry", "entries")} that you may not read`);
+    return names.length
+        ? notice("warning", `This entry is used by ${names.join(", ")}. Reads that need it will fail.`)
+        : nothing;
 }
 
 /**

@@ -9,13 +9,14 @@ import { findDraft } from "./drafts.js";
 import { EntryPart } from "./entry-part.js";
 import { entryHref, loadHistory, PROXY_GROUPS } from "./entry.js";
 import "./history-tab.js";
+import "./references-tab.js";
 import "./rollout-tab.js";
 import "./schema-tab.js";
 import { secretBadge } from "./secret.js";
 
 /** @typedef {EntryPart["history"]} History */
 
-const TABS = { "": "Content", history: "History", rollout: "Rollout", schema: "Schema" };
+const TABS = { "": "Content", history: "History", rollout: "Rollout", references: "References", schema: "Schema" };
 
 /** The read view of an entry: its header and its tabs. */
 class EntryPage extends EntryPart {
@@ -82,6 +83,7 @@ class EntryPage extends EntryPart {
                 .path=${this.path}
                 .history=${history}
             ></store-config-rollout>`,
+            references: html`<store-config-references class="stack" .path=${this.path}></store-config-references>`,
             schema: html`<store-config-schema class="stack" .path=${this.path}></store-config-schema>`,
         }[current];
         return html`${findDraft(this.namespace, this.key) ? notice("info", draft) : nothing} ${tabs("Entry", items)}

@@ -35,10 +35,10 @@ export function isRuled(rules, key) {
  * Tells a dialog's user beforehand that a rule applies. If the rules cannot be read, the write still reports it.
  * @param {{namespace: string, key: import("./entry.js").Key}} target
  */
-export async function approvalNotice({ namespace, key }) {
+export async function approvalNotice(target) {
     const signal = AbortSignal.timeout(RULES_MS);
-    const listed = await call("review/list-rules", { namespace }, { signal }).catch(() => undefined);
-    return isRuled(listed?.rules ?? [], key)
+    const references = await call("config/references", target, { signal }).catch(() => undefined);
+    return references?.needs_approval
         ? notice("info", "Approval is required for this change. You can request it in the next step.")
         : nothing;
 }
@@ -58,10 +58,14 @@ export class Writer {
      */
     async send(method, request) {
         /** @param {object} fields */
-        const write = (fields) =>
-            method.endsWith("-schema")
+        const write = async (fields) => {
+            const response = await (method.endsWith("-schema")
                 ? call(method, { ...request, ...fields })
-                : guardProtection((guard) => call(method, { ...guard, ...request, ...fields }));
+                : guardProtection((guard) => call(method, { ...guard, ...request, ...fields })));
+            // The dialog of a deletion has already named the entries.
+            if ("warnings" in response && method !== "config/delete") await showBroken(response.warnings);
+            return response;
+        };
         try {
             return await write({});
         } catch (failure) {
@@ -79,6 +83,21 @@ export class Writer {
         this.requested = true;
         return undefined;
     }
+}
+
+/**
+ * Names the entries that a write has broken.
+ * @param {string[]} warnings
+ */
+async function showBroken(warnings) {
+    const broken = warnings.filter((warning) => warning.includes(" cannot be resolved"));
+    if (broken.length === 0) return;
+    await openDialog({
+        title: "The change has broken references",
+        body: () =>
+            html`<p>The change has taken effect. Reads that resolve these entries now fail.</p>
+                ${broken.map((warning) => notice("warning", warning))}`,
+    });
 }
 
 /** @param {string} namespace */

@@ -983,6 +983,135 @@ class ConfigSummary(google.protobuf.message.Message):
 global___ConfigSummary = ConfigSummary
 
 @typing_extensions.final
+class ConfigReferencesRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: builtins.int
+    READ_FIELD_NUMBER: builtins.int
+    KEY_FIELD_NUMBER: builtins.int
+    namespace: builtins.str
+    """Namespace; empty means "default"."""
+    @property
+    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
+    @property
+    def key(self) -> global___ConfigKey: ...
+    def __init__(
+        self,
+        *,
+        namespace: builtins.str = ...,
+        read: store_client.v1.common_pb2.ReadOptions | None = ...,
+        key: global___ConfigKey | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["key", b"key", "read", b"read"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "namespace", b"namespace", "read", b"read"]) -> None: ...
+
+global___ConfigReferencesRequest = ConfigReferencesRequest
+
+@typing_extensions.final
+class ConfigReferencesResponse(google.protobuf.message.Message):
+    """The references of the newest and the canary versions."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    USES_FIELD_NUMBER: builtins.int
+    USES_WITHHELD_FIELD_NUMBER: builtins.int
+    USED_BY_FIELD_NUMBER: builtins.int
+    HIDDEN_USERS_FIELD_NUMBER: builtins.int
+    MORE_FIELD_NUMBER: builtins.int
+    PROBLEM_FIELD_NUMBER: builtins.int
+    NEEDS_APPROVAL_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    @property
+    def uses(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigReference]:
+        """The references in the entry itself."""
+    uses_withheld: builtins.bool
+    """Whether `uses` is empty because the entry is secret."""
+    @property
+    def used_by(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigUser]:
+        """The entries that refer to the entry, the direct ones first."""
+    hidden_users: builtins.int
+    """The number of users that are left out because the caller may not read them, or may not reveal them."""
+    more: builtins.bool
+    """Whether a list was cut off after 1000 items."""
+    problem: builtins.str
+    """Why the entry cannot be resolved; empty if it can, as far as the caller may know."""
+    needs_approval: builtins.bool
+    """Whether an approval rule covers the entry, by its group or through a reference."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        uses: collections.abc.Iterable[global___ConfigReference] | None = ...,
+        uses_withheld: builtins.bool = ...,
+        used_by: collections.abc.Iterable[global___ConfigUser] | None = ...,
+        hidden_users: builtins.int = ...,
+        more: builtins.bool = ...,
+        problem: builtins.str = ...,
+        needs_approval: builtins.bool = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]) -> None: ...
+
+global___ConfigReferencesResponse = ConfigReferencesResponse
+
+@typing_extensions.final
+class ConfigReference(google.protobuf.message.Message):
+    """A reference to an entry. In the target of a Spring import, "*" stands for any text."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    GROUP_FIELD_NUMBER: builtins.int
+    NAME_FIELD_NUMBER: builtins.int
+    SPRING_IMPORT_FIELD_NUMBER: builtins.int
+    OPTIONAL_FIELD_NUMBER: builtins.int
+    MISSING_FIELD_NUMBER: builtins.int
+    group: builtins.str
+    name: builtins.str
+    spring_import: builtins.bool
+    """False for a placeholder."""
+    optional: builtins.bool
+    """Whether the import works without its target."""
+    missing: builtins.bool
+    """Whether the target does not exist; false if the caller may not read it."""
+    def __init__(
+        self,
+        *,
+        group: builtins.str = ...,
+        name: builtins.str = ...,
+        spring_import: builtins.bool = ...,
+        optional: builtins.bool = ...,
+        missing: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "missing", b"missing", "name", b"name", "optional", b"optional", "spring_import", b"spring_import"]) -> None: ...
+
+global___ConfigReference = ConfigReference
+
+@typing_extensions.final
+class ConfigUser(google.protobuf.message.Message):
+    """An entry that refers to another one."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: builtins.int
+    DIRECT_FIELD_NUMBER: builtins.int
+    @property
+    def key(self) -> global___ConfigKey: ...
+    direct: builtins.bool
+    """False if it does so only through other entries."""
+    def __init__(
+        self,
+        *,
+        key: global___ConfigKey | None = ...,
+        direct: builtins.bool = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["direct", b"direct", "key", b"key"]) -> None: ...
+
+global___ConfigUser = ConfigUser
+
+@typing_extensions.final
 class ConfigValidateRequest(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 

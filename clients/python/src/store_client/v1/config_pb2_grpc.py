@@ -39,6 +39,11 @@ class ConfigStub(object):
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigValidateRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_config__pb2.ConfigValidateResponse.FromString,
                 )
+        self.References = channel.unary_unary(
+                '/store.v1.Config/References',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigReferencesRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigReferencesResponse.FromString,
+                )
         self.Search = channel.unary_unary(
                 '/store.v1.Config/Search',
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigSearchRequest.SerializeToString,
@@ -183,6 +188,14 @@ class ConfigServicer(object):
         """Checks a draft against its format, its schemas and the rules of its group, and returns the problems with their
         positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
         read and write permission on the entry.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def References(self, request, context):
+        """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+        not exist. Needs read permission on it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -378,6 +391,11 @@ def add_ConfigServicer_to_server(servicer, server):
                     request_deserializer=store_dot_v1_dot_config__pb2.ConfigValidateRequest.FromString,
                     response_serializer=store_dot_v1_dot_config__pb2.ConfigValidateResponse.SerializeToString,
             ),
+            'References': grpc.unary_unary_rpc_method_handler(
+                    servicer.References,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigReferencesRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigReferencesResponse.SerializeToString,
+            ),
             'Search': grpc.unary_unary_rpc_method_handler(
                     servicer.Search,
                     request_deserializer=store_dot_v1_dot_config__pb2.ConfigSearchRequest.FromString,
@@ -570,6 +588,23 @@ class Config(object):
         return grpc.experimental.unary_unary(request, target, '/store.v1.Config/Validate',
             store_dot_v1_dot_config__pb2.ConfigValidateRequest.SerializeToString,
             store_dot_v1_dot_config__pb2.ConfigValidateResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def References(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Config/References',
+            store_dot_v1_dot_config__pb2.ConfigReferencesRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigReferencesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

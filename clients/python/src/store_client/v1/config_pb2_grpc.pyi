@@ -54,6 +54,13 @@ class ConfigStub:
     positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
     read and write permission on the entry.
     """
+    References: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.config_pb2.ConfigReferencesRequest,
+        store_client.v1.config_pb2.ConfigReferencesResponse,
+    ]
+    """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+    not exist. Needs read permission on it.
+    """
     Search: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigSearchRequest,
         store_client.v1.config_pb2.ConfigSearchResponse,
@@ -239,6 +246,15 @@ class ConfigServicer(metaclass=abc.ABCMeta):
         """Checks a draft against its format, its schemas and the rules of its group, and returns the problems with their
         positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
         read and write permission on the entry.
+        """
+    @abc.abstractmethod
+    def References(
+        self,
+        request: store_client.v1.config_pb2.ConfigReferencesRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.config_pb2.ConfigReferencesResponse:
+        """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+        not exist. Needs read permission on it.
         """
     @abc.abstractmethod
     def Search(

@@ -155,14 +155,18 @@ class DiagnoseRequest(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
     THREADS_FIELD_NUMBER: builtins.int
+    REFERENCES_FIELD_NUMBER: builtins.int
     threads: builtins.bool
     """Whether to include a thread dump."""
+    references: builtins.bool
+    """Whether to check the references between configuration entries, which can take a few seconds."""
     def __init__(
         self,
         *,
         threads: builtins.bool = ...,
+        references: builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["threads", b"threads"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["references", b"references", "threads", b"threads"]) -> None: ...
 
 global___DiagnoseRequest = DiagnoseRequest
 
@@ -197,6 +201,7 @@ class DiagnoseResponse(google.protobuf.message.Message):
     STORED_DATA_CHECKED_FIELD_NUMBER: builtins.int
     THREADS_FIELD_NUMBER: builtins.int
     BACKUP_FIELD_NUMBER: builtins.int
+    REFERENCES_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     now_ms: builtins.int
@@ -223,6 +228,9 @@ class DiagnoseResponse(google.protobuf.message.Message):
     @property
     def backup(self) -> global___BackupReport:
         """Not set if the member has no continuous backup, and before version 0.4.0."""
+    @property
+    def references(self) -> global___ReferenceReport:
+        """Set if the request asked for it, and the member tracks references."""
     def __init__(
         self,
         *,
@@ -237,11 +245,44 @@ class DiagnoseResponse(google.protobuf.message.Message):
         stored_data_checked: builtins.bool = ...,
         threads: collections.abc.Iterable[builtins.str] | None = ...,
         backup: global___BackupReport | None = ...,
+        references: global___ReferenceReport | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["backup", b"backup", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["access_mode", b"access_mode", "backup", b"backup", "header", b"header", "machine_memory_bytes", b"machine_memory_bytes", "max_heap_bytes", b"max_heap_bytes", "now_ms", b"now_ms", "platform", b"platform", "settings", b"settings", "stored_data_checked", b"stored_data_checked", "sync_counts", b"sync_counts", "threads", b"threads"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["backup", b"backup", "header", b"header", "references", b"references"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["access_mode", b"access_mode", "backup", b"backup", "header", b"header", "machine_memory_bytes", b"machine_memory_bytes", "max_heap_bytes", b"max_heap_bytes", "now_ms", b"now_ms", "platform", b"platform", "references", b"references", "settings", b"settings", "stored_data_checked", b"stored_data_checked", "sync_counts", b"sync_counts", "threads", b"threads"]) -> None: ...
 
 global___DiagnoseResponse = DiagnoseResponse
+
+@typing_extensions.final
+class ReferenceReport(google.protobuf.message.Message):
+    """The problems with placeholders and Spring imports, in the configuration entries that the caller may read."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    BROKEN_FIELD_NUMBER: builtins.int
+    UNREVIEWED_FIELD_NUMBER: builtins.int
+    UNLISTED_FIELD_NUMBER: builtins.int
+    INCOMPLETE_FIELD_NUMBER: builtins.int
+    @property
+    def broken(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Up to 100 entries that cannot be resolved."""
+    @property
+    def unreviewed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Up to 100 references from an entry that needs approval to one that does not."""
+    unlisted: builtins.int
+    """The number of further problems."""
+    incomplete: builtins.bool
+    """Whether some entries were not checked, for lack of a permission, a key or time."""
+    def __init__(
+        self,
+        *,
+        broken: collections.abc.Iterable[builtins.str] | None = ...,
+        unreviewed: collections.abc.Iterable[builtins.str] | None = ...,
+        unlisted: builtins.int = ...,
+        incomplete: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["broken", b"broken", "incomplete", b"incomplete", "unlisted", b"unlisted", "unreviewed", b"unreviewed"]) -> None: ...
+
+global___ReferenceReport = ReferenceReport
 
 @typing_extensions.final
 class BackupReport(google.protobuf.message.Message):

@@ -62,6 +62,7 @@ class ReviewRuleRequest(google.protobuf.message.Message):
     NAMESPACE_FIELD_NUMBER: builtins.int
     OPERATION_FIELD_NUMBER: builtins.int
     GROUP_FIELD_NUMBER: builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
@@ -69,15 +70,18 @@ class ReviewRuleRequest(google.protobuf.message.Message):
         """Optional idempotency key that makes retries safe."""
     group: builtins.str
     """Empty: the whole namespace."""
+    with_references: builtins.bool
+    """For SetRule: extend the rule to every entry that the group refers to. False leaves an existing rule as it is."""
     def __init__(
         self,
         *,
         namespace: builtins.str = ...,
         operation: store_client.v1.common_pb2.OperationId | None = ...,
         group: builtins.str = ...,
+        with_references: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "group", b"group", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "group", b"group", "namespace", b"namespace", "operation", b"operation", "with_references", b"with_references"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
 
 global___ReviewRuleRequest = ReviewRuleRequest
@@ -88,19 +92,23 @@ class ReviewRuleResponse(google.protobuf.message.Message):
 
     HEADER_FIELD_NUMBER: builtins.int
     WARNINGS_FIELD_NUMBER: builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
     def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
         """The ways in which the entries can still change without approval."""
+    with_references: builtins.bool
+    """Whether the rule that was set covers references. A server that does not know them ignores the request's field."""
     def __init__(
         self,
         *,
         header: store_client.v1.common_pb2.ResponseHeader | None = ...,
         warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        with_references: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "warnings", b"warnings"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "warnings", b"warnings", "with_references", b"with_references"]) -> None: ...
 
 global___ReviewRuleResponse = ReviewRuleResponse
 

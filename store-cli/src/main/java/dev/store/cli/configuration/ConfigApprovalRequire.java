@@ -1,5 +1,7 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ReviewMethods;
@@ -8,6 +10,7 @@ import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The {@code store config approval require} command: require approval for the changes of a group or namespace. */
 @Command(
@@ -18,14 +21,32 @@ final class ConfigApprovalRequire extends CallCommand {
     @Mixin
     final ApprovalRuleTarget target = new ApprovalRuleTarget();
 
+    @Option(
+            names = "--with-references",
+            order = 2,
+            description =
+                    "Also cover every entry that the group uses through placeholders, even one that is still missing.")
+    boolean withReferences;
+
     ConfigApprovalRequire(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        ReviewRuleResponse response = client.unary(ReviewMethods.setRule(), target.request(namespace()));
+        ReviewRuleResponse response = client.unary(
+                ReviewMethods.setRule(),
+                target.request(namespace()).toBuilder()
+                        .setWithReferences(withReferences)
+                        .build());
         ContentWarnings.fromServer(context, response.getWarningsList());
-        return printConfirmation("approval required for " + target.describe(), response.getHeader());
+        if (withReferences && !response.getWithReferences()) {
+            throw new StoreException(
+                    ErrorCode.NOT_READY,
+                    "the rule was set without its references, because the server is too old;"
+                            + " upgrade the cluster and run this command again");
+        }
+        String references = response.getWithReferences() ? " and the entries that it uses" : "";
+        return printConfirmation("approval required for " + target.describe() + references, response.getHeader());
     }
 }

@@ -19,8 +19,12 @@ import picocli.CommandLine.Mixin;
 @Command(name = "rules", header = "List the approval rules.")
 final class ConfigApprovalRules extends CallCommand {
     private static final Columns<ReviewRule> COLUMNS = new Columns<ReviewRule>()
-            .field((json, rule) -> json.field("group", rule.getGroup()))
-            .cell("GROUP", rule -> rule.getGroup().isEmpty() ? "(all)" : rule.getGroup())
+            .field((json, rule) ->
+                    json.field("group", rule.getGroup()).field("with_references", rule.getWithReferences()))
+            .cell(
+                    "GROUP",
+                    rule -> (rule.getGroup().isEmpty() ? "(all)" : rule.getGroup())
+                            + (rule.getWithReferences() ? " (with references)" : ""))
             .time("SINCE", "set_at_ms", ReviewRule::getSetAtMs)
             .text("WHO", "principal", rule -> Origin.of(rule.getPrincipal(), "", "")
                     .principal());

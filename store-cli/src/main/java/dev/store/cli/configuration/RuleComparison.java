@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Finds the approval rules, canary releases and retention policies that a namespace has lost. A partial restore does not write these. */
 public final class RuleComparison {
@@ -24,18 +22,19 @@ public final class RuleComparison {
     /** Compares the cluster with the files of the server's {@code NamespaceExport}. */
     public static List<String> missing(BlockingClient client, String namespace, Path exported) throws IOException {
         List<String> missing = new ArrayList<>();
-        Set<String> groups = new TreeSet<>();
-        ExportedMessages.read(exported.resolve("rules"), ReviewRule.parser())
-                .forEach(rule -> groups.add(rule.getGroup()));
-        if (!groups.isEmpty()) {
+        List<ReviewRule> rules = ExportedMessages.read(exported.resolve("rules"), ReviewRule.parser());
+        if (!rules.isEmpty()) {
             ReviewListRulesRequest request =
                     ReviewListRulesRequest.newBuilder().setNamespace(namespace).build();
-            client.unary(ReviewMethods.listRules(), request)
-                    .getRulesList()
-                    .forEach(rule -> groups.remove(rule.getGroup()));
+            for (ReviewRule present :
+                    client.unary(ReviewMethods.listRules(), request).getRulesList()) {
+                rules.removeIf(rule -> rule.getGroup().equals(present.getGroup())
+                        && (present.getWithReferences() || !rule.getWithReferences()));
+            }
         }
-        groups.forEach(group ->
-                missing.add("the approval rule of " + (group.isEmpty() ? "the namespace" : group) + ": set it again"));
+        rules.forEach(rule ->
+                missing.add("the approval rule of " + (rule.getGroup().isEmpty() ? "the namespace" : rule.getGroup())
+                        + ": set it again" + (rule.getWithReferences() ? " with --with-references" : "")));
 
         List<ConfigKey> canaries = ExportedMessages.read(exported.resolve("canaries"), ConfigKey.parser());
         if (!canaries.isEmpty()) {

@@ -63,6 +63,7 @@ final class Checklist {
         settings();
         upgrade();
         storedData();
+        ReferenceChecks.run(cluster, report);
     }
 
     /** Returns the members that have sent what a check needs, and reports the others as not checked. */

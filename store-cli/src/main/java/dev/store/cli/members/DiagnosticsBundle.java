@@ -17,11 +17,12 @@ import java.util.regex.Pattern;
 /** The file of {@code store doctor --bundle}. It is one JSON document, so that an operator can read it before sharing it. */
 final class DiagnosticsBundle {
     /**
-     * The point from which a message may quote a credential or stored content: a URL, the reason why an entry would be refused, or
+     * The point from which a message may quote a credential or stored content: a URL, the reason why an entry would be refused or cannot be resolved, or
      * the location of a key. The rest is dropped, because an error often repeats parts of what it is about.
      */
     private static final Pattern QUOTATION = Pattern.compile(
-            "(://|would be refused now: |cannot be loaded from |cannot serve secret entries: ).*", Pattern.DOTALL);
+            "(://|would be refused now: |cannot be resolved: |cannot be loaded from |cannot serve secret entries: ).*",
+            Pattern.DOTALL);
 
     private DiagnosticsBundle() {}
 

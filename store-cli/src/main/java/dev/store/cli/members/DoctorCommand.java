@@ -61,7 +61,10 @@ public final class DoctorCommand extends CallCommand {
         ClusterProbe probe = ClusterProbe.query(
                 cluster.endpoints(context.environment()),
                 endpoint -> blockingClient(List.of(endpoint), cluster.timeoutMillis()),
-                DiagnoseRequest.newBuilder().setThreads(bundle != null).build());
+                DiagnoseRequest.newBuilder()
+                        .setThreads(bundle != null)
+                        .setReferences(true)
+                        .build());
         new Checklist(probe, report).run();
         if (bundle != null) {
             DiagnosticsBundle.write(bundle, probe, report);

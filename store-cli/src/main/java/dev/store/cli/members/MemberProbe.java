@@ -10,7 +10,6 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.error.ExitCode;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ record MemberProbe(
         try {
             status = client.unary(Methods.status(), StatusRequest.getDefaultInstance());
             // The first request loads classes and dumps threads, which takes too long to compare clocks.
-            List<String> threads = client.unary(Methods.diagnose(), request).getThreadsList();
+            DiagnoseResponse slow = client.unary(Methods.diagnose(), request);
             long sentMs = System.currentTimeMillis();
             DiagnoseResponse details = client.unary(Methods.diagnose(), DiagnoseRequest.getDefaultInstance());
             long receivedMs = System.currentTimeMillis();
@@ -44,7 +43,7 @@ record MemberProbe(
             return new MemberProbe(
                     status.getName(),
                     status,
-                    details.toBuilder().addAllThreads(threads).build(),
+                    details.toBuilder().mergeFrom(requestedParts(slow)).build(),
                     null,
                     sentMs,
                     receivedMs);
@@ -57,6 +56,11 @@ record MemberProbe(
                     0,
                     0);
         }
+    }
+
+    private static DiagnoseResponse requestedParts(DiagnoseResponse response) {
+        DiagnoseResponse.Builder parts = DiagnoseResponse.newBuilder().addAllThreads(response.getThreadsList());
+        return (response.hasReferences() ? parts.setReferences(response.getReferences()) : parts).build();
     }
 
     MemberProbe named(String memberName) {

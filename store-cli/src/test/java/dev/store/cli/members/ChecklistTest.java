@@ -10,6 +10,7 @@ import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
+import dev.store.api.v1.ReferenceReport;
 import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.TlsFigures;
 import java.io.IOException;
@@ -166,6 +167,19 @@ class ChecklistTest {
 
         assertThat(check())
                 .contains("backups: warning\n  n1: backup: too old", "health: warning\n  n1: unheard of?[2J");
+    }
+
+    @Test
+    void brokenUnreviewedAndUncheckedReferencesAreFindings(@TempDir Path directory) throws IOException {
+        details.setReferences(ReferenceReport.newBuilder()
+                .addBroken("namespace a: pay/app cannot be resolved: MARK")
+                .addUnreviewed("namespace a: pay/app has a placeholder into group shared")
+                .setIncomplete(true));
+
+        assertThat(check()).contains("stored-data: ", "resolved: MARK", "--with-references", "were not checked");
+
+        DiagnosticsBundle.write(directory.resolve("bundle"), cluster(), report);
+        assertThat(directory.resolve("bundle")).content().contains("pay/app").doesNotContain("MARK");
     }
 
     @Test

@@ -19,8 +19,11 @@ public abstract class OneNode {
     final BeforeEachCallback setUp = this::prepareNode;
 
     private final boolean shared = getClass().isAnnotationPresent(SharesNode.class);
-    private final SharedCluster cluster =
-            CLUSTERS.computeIfAbsent(shared ? SharesNode.class : getClass(), owner -> SharedCluster.of(1));
+    private final SharedCluster cluster = CLUSTERS.computeIfAbsent(
+            shared ? SharesNode.class : getClass(),
+            owner -> owner.isAnnotationPresent(WithMasterKey.class)
+                    ? SharedCluster.of(1).withMasterKey()
+                    : SharedCluster.of(1));
     private String name = "";
 
     private void prepareNode(ExtensionContext test) {

@@ -1,5 +1,6 @@
 package dev.store.server.testing;
 
+import dev.store.api.files.MasterKeyFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
     private @Nullable Running running;
     private String namespace = "default";
     private int tests;
+    private boolean masterKey;
 
     private record Running(TestCluster cluster, Path directory) {}
 
@@ -42,12 +44,27 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
         return new SharedCluster(size, true);
     }
 
+    /** Lets the cluster store secrets. Call it before the first use. */
+    public synchronized SharedCluster withMasterKey() {
+        masterKey = true;
+        return this;
+    }
+
+    private Map<String, String> settings(Path directory) throws IOException {
+        if (!masterKey) {
+            return Map.of();
+        }
+        Path key = directory.resolve("master.key");
+        var unused = MasterKeyFile.add(key);
+        return Map.of("secrets.key-file", key.toString());
+    }
+
     /** Returns the cluster, and starts it on first use. */
     public synchronized TestCluster get() {
         if (running == null) {
             try {
                 Path directory = Files.createTempDirectory("store-cluster");
-                running = new Running(TestCluster.start(directory, size, Map.of()), directory);
+                running = new Running(TestCluster.start(directory, size, settings(directory)), directory);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

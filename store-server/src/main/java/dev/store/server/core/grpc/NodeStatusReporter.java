@@ -1,5 +1,6 @@
 package dev.store.server.core.grpc;
 
+import dev.store.api.v1.ReferenceReport;
 import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.TlsFigures;
 import dev.store.raft.Caller;
@@ -30,6 +31,8 @@ public final class NodeStatusReporter {
     private final @Nullable NodeTls tls;
     private volatile Function<Caller, CompletableFuture<List<String>>> dataProblems =
             caller -> CompletableFuture.completedFuture(List.of());
+    private volatile Function<Caller, CompletableFuture<ReferenceReport>> references =
+            caller -> CompletableFuture.completedFuture(ReferenceReport.getDefaultInstance());
     private volatile Predicate<Caller> showsAllDataProblems = caller -> false;
     private volatile Map<String, String> settings = Map.of();
 
@@ -95,6 +98,15 @@ public final class NodeStatusReporter {
         return dataProblems
                 .apply(caller)
                 .thenApply(found -> status.toBuilder().addAllProblems(found).build());
+    }
+
+    /** Sets the check of the references between configuration entries. It is too expensive to be a part of the status. */
+    public void reportReferences(Function<Caller, CompletableFuture<ReferenceReport>> check) {
+        references = check;
+    }
+
+    public CompletableFuture<ReferenceReport> references(Caller caller) {
+        return references.apply(caller);
     }
 
     /** Sets the settings that diagnostics show. They must have no credentials. */

@@ -24,6 +24,7 @@ import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.DraftFormats;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
 import dev.store.server.service.configuration.publish.PublishValidator;
+import dev.store.server.service.configuration.publish.ReferenceAudit;
 import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.reference.References;
@@ -143,6 +144,7 @@ public final class ConfigModule implements ServerModule {
                                 .thenApply(found -> Stream.concat(found.stream(), AutoAbort.problems(context, caller))
                                         .toList()),
                         stored::isComplete);
+        serverContext.statusReporter().reportReferences(caller -> ReferenceAudit.report(context, caller));
         RolloutStatusCollector rolloutStatus = new RolloutStatusCollector(
                 serverContext.replica(),
                 records,

@@ -18,6 +18,7 @@ import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.service.configuration.plan.PlanService;
+import dev.store.server.service.configuration.publish.BreakageWarnings;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.DraftValidation;
@@ -83,6 +84,10 @@ final class ConfigService implements BindableService {
                 .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
                 .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.BROWSE, new EntryBrowser(context)::browse)
                 .unary(ConfigGrpc.getValidateMethod(), ConfigPermissions.VALIDATE, new DraftValidation(context)::run)
+                .unary(
+                        ConfigGrpc.getReferencesMethod(),
+                        ConfigPermissions.read(request -> request.getKey()),
+                        (caller, request) -> ReferenceReads.run(context, caller, request))
                 .unary(ConfigGrpc.getSearchMethod(), ConfigPermissions.SEARCH, reads::search)
                 .unary(
                         ConfigGrpc.getHistoryMethod(),
@@ -110,11 +115,11 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getRollbackMethod(),
                         ConfigPermissions.ROLLBACK,
-                        direct(ConfigGrpc.getRollbackMethod(), writes::rollback))
+                        warned(ConfigGrpc.getRollbackMethod(), writes::rollback))
                 .unary(
                         ConfigGrpc.getDeleteMethod(),
                         ConfigPermissions.DELETE,
-                        direct(ConfigGrpc.getDeleteMethod(), writes::delete))
+                        warned(ConfigGrpc.getDeleteMethod(), writes::delete))
                 .unary(
                         ConfigGrpc.getPurgeMethod(),
                         ConfigPermissions.PURGE,
@@ -131,11 +136,11 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getStartGrayMethod(),
                         ConfigPermissions.START_GRAY,
-                        direct(ConfigGrpc.getStartGrayMethod(), writes::startGray))
+                        warned(ConfigGrpc.getStartGrayMethod(), writes::startGray))
                 .unary(
                         ConfigGrpc.getPromoteGrayMethod(),
                         ConfigPermissions.END_GRAY,
-                        direct(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
+                        warned(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
                 .unary(
                         ConfigGrpc.getAbortGrayMethod(),
                         ConfigPermissions.END_GRAY,
@@ -153,10 +158,19 @@ final class ConfigService implements BindableService {
         };
     }
 
+    /** The handler of a direct write that names the entries that it breaks. */
+    private <Q extends Message, R extends Message> ServiceMethods.UnaryHandler<Q, R> warned(
+            MethodDescriptor<Q, R> method, BiFunction<Caller, Q, OptimisticTxnRunner.Change<R>> change) {
+        return (caller, request) -> {
+            BreakageWarnings<R> write = new BreakageWarnings<>(context, caller, change.apply(caller, request));
+            return direct(method, (by, sent) -> write).unary(caller, request).thenCompose(write::addTo);
+        };
+    }
+
     private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
         return request.getDryRun()
                 ? writes.dryRun(caller, request)
-                : direct(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
+                : warned(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
     }
 
     /** A publication reads the retention from the view without a transaction condition, so wait until the view has it. */

@@ -22,8 +22,18 @@ final class Diagnostics {
         this.context = context;
     }
 
-    /** Runs on the read pool, because it reads the container's limits from files, and because that pool's queue is bounded. */
     CompletableFuture<DiagnoseResponse> collect(Caller caller, DiagnoseRequest request) {
+        CompletableFuture<DiagnoseResponse> details = details(caller, request);
+        return request.getReferences()
+                ? details.thenCombine(
+                        context.statusReporter().references(caller),
+                        (response, references) ->
+                                response.toBuilder().setReferences(references).build())
+                : details;
+    }
+
+    /** Runs on the read pool, because it reads the container's limits from files, and because that pool's queue is bounded. */
+    private CompletableFuture<DiagnoseResponse> details(Caller caller, DiagnoseRequest request) {
         return context.reads().pool().submit(() -> DiagnoseResponse.newBuilder()
                 .setHeader(context.headers().now())
                 .setNowMs(System.currentTimeMillis())

@@ -163,7 +163,7 @@ final class ApprovalCheck {
         return stamped.setReview(stamp.review()).build();
     }
 
-    private static boolean putsVersion(TxnOp operation) {
+    static boolean putsVersion(TxnOp operation) {
         return operation.hasPut() && kind(operation.getPut().getKey()) == RecordKind.CONFIG_VERSION;
     }
 
@@ -171,7 +171,7 @@ final class ApprovalCheck {
         return RecordKind.of(key.byteAt(0)).orElseThrow();
     }
 
-    private static ConfigVersionRecord version(Put put) {
+    static ConfigVersionRecord version(Put put) {
         try {
             return ConfigVersionRecord.parseFrom(put.getValue());
         } catch (InvalidProtocolBufferException e) {

@@ -37,6 +37,9 @@ public final class ApprovalRules {
     private final Set<String> groups = new TreeSet<>();
     private @Nullable Extent extent;
 
+    /** Only the rules with references. */
+    private @Nullable ApprovalRules extended;
+
     private ApprovalRules(String namespace, long revision, List<ReviewRule> rules, ReferenceGraph graph) {
         this.namespace = namespace;
         this.revision = revision;
@@ -64,7 +67,8 @@ public final class ApprovalRules {
         Set<String> covered = new HashSet<>(Set.of(group));
         if (group.equals(SpringNames.DEFAULT_GROUP)) {
             covered.addAll(SpringNames.DEFAULT_LABELS);
-        } else if (SpringNames.DEFAULT_LABELS.contains(group) && !graph.hasEntries(new EntryName(namespace, group, ""))) {
+        } else if (SpringNames.DEFAULT_LABELS.contains(group)
+                && !graph.hasEntries(new EntryName(namespace, group, ""))) {
             covered.add(SpringNames.DEFAULT_GROUP);
         }
         return covered;
@@ -86,9 +90,14 @@ public final class ApprovalRules {
 
     /** Whether a rule extends to the placeholders of an entry, including those that the entry does not have yet. */
     public boolean followsPlaceholders(EntryName name) {
-        List<ReviewRule> extended =
-                rules.stream().filter(ReviewRule::getWithReferences).toList();
-        return new ApprovalRules(namespace, revision, extended, graph).covers(name);
+        if (extended == null) {
+            extended = new ApprovalRules(
+                    namespace,
+                    revision,
+                    rules.stream().filter(ReviewRule::getWithReferences).toList(),
+                    graph);
+        }
+        return extended.covers(name);
     }
 
     private Extent extent() {

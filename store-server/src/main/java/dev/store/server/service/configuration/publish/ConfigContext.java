@@ -18,7 +18,7 @@ import dev.store.server.service.configuration.state.ConfigView;
  * @param rejectionsFrom whether all members ignore the rejections of principals that a release does not name
  * @param canarySteps whether every step of a canary release may rewrite its version; older members take that for a promotion
  * @param cleanup whether deleted entries may be archived and purged
- * @param plans whether all members can approve a step of a plan
+ * @param plans whether all members can approve a step of a plan, and know rules that cover references
  */
 public record ConfigContext(
         ConfigView view,

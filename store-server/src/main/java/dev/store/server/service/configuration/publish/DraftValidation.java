@@ -13,21 +13,19 @@ import dev.store.api.v1.ConfigValidateResponse;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.access.PermissionSet;
-import dev.store.raft.v1.ConfigRecord;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ChangedValues;
 import dev.store.server.service.configuration.format.ContentParser;
-import dev.store.server.service.configuration.format.PlaceholderResolver;
 import dev.store.server.service.configuration.format.SourceMap;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
-import dev.store.server.service.configuration.request.ConfigPermissions;
+import dev.store.server.service.configuration.reference.BrokenReference;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
-import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,8 +65,7 @@ public final class DraftValidation {
                                 .setHeader(context.headers().at(revision))
                                 .addAllProblems(Stream.concat(
                                                 problems(caller, name, request, revision).stream(),
-                                                unresolved(caller, name, request, new ConfigKeyspaceReader(view))
-                                                        .stream())
+                                                unresolved(caller, name, request, view))
                                         .limit(MAX_PROBLEMS)
                                         .toList())
                                 .build()));
@@ -128,40 +125,26 @@ public final class DraftValidation {
         }
     }
 
-    /** Warns of the first placeholder that cannot be resolved. It says nothing about secret entries, or those that the caller may not read. */
-    private Optional<ConfigProblem> unresolved(
-            Caller caller, EntryName name, ConfigValidateRequest request, ConfigKeyspaceReader stored) {
-        PermissionSet permissions = context.authorizer().permissions(caller);
+    /** Warns of the draft's first broken reference, and of the entries that it would break. */
+    private Stream<ConfigProblem> unresolved(
+            Caller caller, EntryName name, ConfigValidateRequest request, KeyspaceView view) {
         ConfigEntry draft = ConfigEntry.newBuilder()
                 .setType(ConfigTypes.base(request.getType()))
                 .setTextType(request.getType())
                 .setContent(request.getContent())
                 .build();
-        PlaceholderResolver resolver = new PlaceholderResolver(name.namespace(), other -> {
-            permissions.require(ConfigPermissions.readPermission(other));
-            if (!other.equals(name)
-                    && stored.find(other).filter(ConfigRecord::getSecret).isPresent()) {
-                // Whether a key exists in a secret entry is part of its content.
-                throw new StoreException(ErrorCode.PERMISSION_DENIED, other + " is secret");
-            }
-            return other.equals(name)
-                    ? draft
-                    : stored.find(other)
-                            .filter(record -> !record.getDeleted())
-                            .flatMap(record -> stored.findVersion(other, record.getNewestVersion()))
-                            .orElse(null);
-        });
-        try {
-            resolver.resolve(name, draft);
-            return Optional.empty();
-        } catch (StoreException e) {
-            return e.code() == ErrorCode.PLACEHOLDER_UNRESOLVED
-                    ? Optional.of(ConfigProblem.newBuilder()
-                            .setMessage(String.valueOf(e.getMessage()))
-                            .setWarning(true)
-                            .build())
-                    : Optional.empty();
-        }
+        ReferenceCheck check = context.references().check(caller, view);
+        ConfigEntry released = draft.toBuilder()
+                .setSecret(EntryState.isSecret(context.view().entry(name)))
+                .build();
+        Stream<String> users = check.broken(Map.of(name, released)).stream()
+                .filter(broken -> !broken.entry().equals(name))
+                .map(BrokenReference::message)
+                .distinct();
+        return Stream.concat(check.problem(name, draft).stream(), users).map(message -> ConfigProblem.newBuilder()
+                .setMessage(message)
+                .setWarning(true)
+                .build());
     }
 
     private static ConfigProblem syntaxError(StoreException error) {

@@ -52,6 +52,8 @@ public final class DryRun {
                 release.checkTogether(versions, RecordCommand.by(order.by()), revision);
                 return response.addAllWarnings(release.warnings())
                         .addAllWarnings(release.lostProtection())
+                        .addAllWarnings(
+                                context.references().check(order.by(), view).warnings(versions))
                         .build();
             });
         });

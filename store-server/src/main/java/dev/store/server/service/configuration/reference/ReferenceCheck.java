@@ -35,6 +35,8 @@ public final class ReferenceCheck {
     /** Stands in a message for the name of an entry. */
     public static final String UNREADABLE = "an entry that you may not read";
 
+    private static final String UNRESOLVED = " cannot be resolved";
+    private static final int MAX_WARNINGS = 20;
     private static final int MAX_REASON_CHARACTERS = 600;
     private static final Function<EntryName, @Nullable ConfigEntry> AS_STORED = name -> null;
 
@@ -83,12 +85,42 @@ public final class ReferenceCheck {
         return broken;
     }
 
+    /** The messages of {@link #broken}, shortened for a response. */
+    public List<String> warnings(Map<EntryName, ConfigEntry> proposed) {
+        List<BrokenReference> broken = broken(proposed);
+        List<BrokenReference> named = broken.stream()
+                .filter(one -> proposed.containsKey(one.entry()) || mayRead(one.entry()))
+                .toList();
+        List<String> warnings = named.stream()
+                .limit(MAX_WARNINGS)
+                .map(BrokenReference::message)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (named.size() > MAX_WARNINGS) {
+            warnings.add((named.size() - MAX_WARNINGS) + " more of the entries that you may read" + UNRESOLVED);
+        }
+        int hidden = broken.size() - named.size();
+        if (hidden > 0) {
+            warnings.add((hidden == 1 ? UNREADABLE : hidden + " entries that you may not read") + UNRESOLVED);
+        }
+        return warnings;
+    }
+
+    /** Why a draft would not resolve, even if the stored version has the same problem. */
+    public Optional<String> problem(EntryName name, ConfigEntry draft) {
+        return failures(stored.proposed(name, draft), Map.of(name, draft)::get).stream()
+                .map(Failure::reason)
+                .findFirst();
+    }
+
     private Optional<BrokenReference> brokenUser(EntryName user, boolean canary, Map<EntryName, ConfigEntry> proposed) {
         Content content = version(user, canary);
         for (boolean canaries : List.of(false, true)) {
+            if (canaries && !stored.sawCanary()) {
+                break;
+            }
             List<Failure> after = failures(content, proposed::get, canaries);
             if (!after.isEmpty() && failures(content, AS_STORED, canaries).isEmpty()) {
-                String message = mayRead(user) ? message(subject(user, canary), after.get(0)) : UNREADABLE + " cannot be resolved";
+                String message = mayRead(user) ? message(subject(user, canary), after.get(0)) : UNREADABLE + UNRESOLVED;
                 return Optional.of(new BrokenReference(user, message, true));
             }
         }
@@ -172,10 +204,11 @@ public final class ReferenceCheck {
 
     private BrokenReference describe(EntryName name, String subject, Failure failure, Set<EntryName> proposedGroups) {
         EntryName group = failure.missingGroup();
-        boolean meant = group == null
-                || proposedGroups.contains(group)
-                || storedGroups.computeIfAbsent(group, stored::hasEntries);
-        return new BrokenReference(name, message(subject, failure), meant && failure.certain());
+        boolean meant =
+                group == null || proposedGroups.contains(group) || storedGroups.computeIfAbsent(group, stored::isKnown);
+        // The content of a rollback or a promotion does not come from the caller.
+        return new BrokenReference(
+                name, mayRead(name) ? message(subject, failure) : subject + UNRESOLVED, meant && failure.certain());
     }
 
     private static String subject(EntryName name, boolean canary) {
@@ -184,8 +217,10 @@ public final class ReferenceCheck {
 
     private static String message(String subject, Failure failure) {
         String reason = failure.reason();
-        return subject + " cannot be resolved: "
-                + (reason.length() > MAX_REASON_CHARACTERS ? reason.substring(0, MAX_REASON_CHARACTERS) + "..." : reason);
+        return subject + UNRESOLVED + ": "
+                + (reason.length() > MAX_REASON_CHARACTERS
+                        ? reason.substring(0, MAX_REASON_CHARACTERS) + "..."
+                        : reason);
     }
 
     private boolean mayRead(EntryName name) {

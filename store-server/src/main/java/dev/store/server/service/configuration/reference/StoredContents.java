@@ -36,6 +36,7 @@ final class StoredContents {
     private final Map<Record, Content> contents = new HashMap<>();
     private long cachedBytes;
     private boolean guarding = true;
+    private boolean sawCanary;
 
     StoredContents(KeyspaceView view, Secrets secrets) {
         this.reader = new ConfigKeyspaceReader(view);
@@ -56,6 +57,11 @@ final class StoredContents {
     @Nullable
     Content canary(EntryName name) {
         return version(name, head(name).canary);
+    }
+
+    /** Whether any entry that has been read has a canary release. */
+    boolean sawCanary() {
+        return sawCanary;
     }
 
     boolean hasCanary(EntryName name) {
@@ -92,8 +98,20 @@ final class StoredContents {
         }
     }
 
+    /** Whether a group has any entry, even a deleted one. */
+    boolean isKnown(EntryName group) {
+        boolean[] found = {false};
+        reader.entries(group.namespace(), group.group(), null, true, head -> {
+            found[0] = true;
+            return false;
+        });
+        return found[0];
+    }
+
     private Head head(EntryName name) {
-        return guarding ? heads.computeIfAbsent(name, this::readHead) : readHead(name);
+        Head head = guarding ? heads.computeIfAbsent(name, this::readHead) : readHead(name);
+        sawCanary |= head.canary != 0;
+        return head;
     }
 
     private Head readHead(EntryName name) {

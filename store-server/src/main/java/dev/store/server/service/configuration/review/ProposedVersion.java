@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.review;
 
+import dev.store.api.internal.SecretEncoding;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.v1.ConfigRecord;
@@ -21,7 +22,7 @@ final class ProposedVersion {
             if (draft.getKey().equals(name.toKey())) {
                 ConfigEntry newest =
                         stored.findVersion(name, head.getNewestVersion()).orElse(null);
-                return Optional.of(of(draft, newest)
+                return Optional.of(of(SecretEncoding.decode(draft), newest)
                         .setSecret(write.isSecret(stored, name))
                         .build());
             }

@@ -177,6 +177,15 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
                 : change.getPublish().getDraftsList();
     }
 
+    /** The entries that the write deletes. */
+    List<ConfigDeletion> deletions() {
+        var field = request.getDescriptorForType().findFieldByName("deletions");
+        return field == null
+                ? List.of()
+                : ((List<?>) request.getField(field))
+                        .stream().map(ConfigDeletion.class::cast).toList();
+    }
+
     /** Whether an entry is secret, or becomes secret through this write. */
     boolean isSecret(ConfigKeyspaceReader stored, EntryName name) {
         return stored.find(name).filter(ConfigRecord::getSecret).isPresent()

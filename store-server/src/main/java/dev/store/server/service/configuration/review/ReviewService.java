@@ -86,12 +86,11 @@ public final class ReviewService implements BindableService {
                 .unary(
                         ReviewGrpc.getSetRuleMethod(),
                         onRule(AccessAction.ACCESS_ACTION_MANAGE),
-                        (caller, request) -> create(caller, new RuleChange(context, caller, request.getGroup(), true)))
+                        (caller, request) -> create(caller, new RuleChange(context, caller, request, true)))
                 .unary(
                         ReviewGrpc.getDeleteRuleMethod(),
                         onRule(AccessAction.ACCESS_ACTION_OVERRIDE, AccessAction.ACCESS_ACTION_MANAGE),
-                        (caller, request) ->
-                                runner().run(caller, new RuleChange(context, caller, request.getGroup(), false)))
+                        (caller, request) -> runner().run(caller, new RuleChange(context, caller, request, false)))
                 .unary(ReviewGrpc.getListRulesMethod(), MethodPermission.reads(SOME), this::listRules)
                 .unary(ReviewGrpc.getSubmitMethod(), SUBMIT, this::submit)
                 .unary(ReviewGrpc.getListMethod(), MethodPermission.reads(SOME), this::list)
@@ -198,9 +197,16 @@ public final class ReviewService implements BindableService {
                     .setCannotApprove(context.reviewers().obstacle(view, caller, stored));
             if (stored.isOpen()) {
                 context.reviewers().require(caller, ReviewGrpc.getGetMethod(), stored, AccessAction.ACCESS_ACTION_READ);
+                RequestedWrite write = context.contents().read(view, stored);
+                // An older member has stored its warnings about references with the request.
+                new ReferenceWarnings(context.config(), caller, view)
+                        .about(write).stream()
+                                .filter(warning ->
+                                        !stored.record().getWarningsList().contains(warning))
+                                .forEach(response::addWarnings);
                 RequestDiffs diffs = new RequestDiffs(
                         view,
-                        context.contents().read(view, stored),
+                        write,
                         context.config().secrets(),
                         request.getReveal() ? caller : null,
                         RequestContents.formerSecrets(view, stored));

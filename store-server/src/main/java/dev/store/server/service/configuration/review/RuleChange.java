@@ -4,17 +4,21 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ReviewRule;
+import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordCommand;
-import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -24,13 +28,18 @@ final class RuleChange implements Change<ReviewRuleResponse> {
     private final Caller caller;
     private final String group;
     private final boolean sets;
+    private final boolean withReferences;
 
     private volatile List<String> warnings = List.of();
 
-    RuleChange(ReviewContext context, Caller caller, String group, boolean sets) {
+    /** Whether the rule covers references, because the request asks for it or because the rule already does. */
+    private volatile boolean extended;
+
+    RuleChange(ReviewContext context, Caller caller, ReviewRuleRequest request, boolean sets) {
         this.context = context;
         this.caller = caller;
-        this.group = ConfigRequests.groupFilter(group);
+        this.group = ConfigRequests.groupFilter(request.getGroup());
+        this.withReferences = sets && request.getWithReferences();
         this.sets = sets;
     }
 
@@ -44,30 +53,47 @@ final class RuleChange implements Change<ReviewRuleResponse> {
 
     @Override
     public CompletableFuture<Plan<ReviewRuleResponse>> plan(long revision) {
-        return context.read(revision, view -> {
-            StoredRules rules = new StoredRules(view, caller.namespace());
-            return sets ? set(rules) : remove(rules);
-        });
+        FeatureLevelCheck level = context.config().plans();
+        return (withReferences ? level.isReached() : CompletableFuture.completedFuture(true))
+                .thenCompose(known -> context.read(revision, view -> {
+                    if (withReferences) {
+                        level.require("approval rules that cover references");
+                    }
+                    StoredRules rules = new StoredRules(view, caller.namespace());
+                    return sets ? set(rules) : remove(rules);
+                }));
     }
 
     private Plan<ReviewRuleResponse> set(StoredRules rules) {
-        Authorizer authorizer = context.config().authorizer();
+        List<ReviewRule> all = rules.all();
+        Optional<ReviewRule> existing =
+                all.stream().filter(rule -> rule.getGroup().equals(group)).findFirst();
+        // Narrowing a rule is a removal, which needs another permission.
+        extended =
+                withReferences || existing.filter(ReviewRule::getWithReferences).isPresent();
+        ReviewRule next = ReviewRule.newBuilder()
+                .setGroup(group)
+                .setWithReferences(extended)
+                .build();
         warnings = Stream.concat(
-                        modeWarning(authorizer).stream(),
-                        new PlaceholderWarnings(rules.view(), caller.namespace())
-                                .aboutGroup(group, authorizer.permissions(caller)).stream())
+                        modeWarning(context.config().authorizer()).stream(),
+                        new ReferenceWarnings(context.config(), caller, rules.view()).about(next).stream())
                 .toList();
         long revision = rules.view().revision();
-        if (rules.has(group)) {
+        if (existing.isPresent() && existing.get().getWithReferences() == extended) {
             return Plan.unchanged(response(revision));
         }
-        int count = rules.all().size() + 1;
+        int count = all.size() + (existing.isPresent() ? 0 : 1);
         if (count > Limits.APPROVAL_RULES) {
             throw ConfigRequests.tooLarge("approval rules", String.valueOf(count), Limits.APPROVAL_RULES);
         }
         return Plan.of(RecordCommand.by(caller)
                 .whenNonePutAfter(StoredRules.PREFIX, revision)
-                .put(StoredRules.key(group), ApprovalRuleRecord.getDefaultInstance()));
+                .put(
+                        StoredRules.key(group),
+                        ApprovalRuleRecord.newBuilder()
+                                .setWithReferences(extended)
+                                .build()));
     }
 
     private Plan<ReviewRuleResponse> remove(StoredRules rules) {
@@ -93,6 +119,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
         return ReviewRuleResponse.newBuilder()
                 .setHeader(context.header(revision))
                 .addAllWarnings(warnings)
+                .setWithReferences(extended)
                 .build();
     }
 }

@@ -20,6 +20,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.StaleRequests;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
 
 /** Stores a change request. The write is planned as if it were made now, which runs all its checks, and the plan is discarded. */
 final class Submission implements Change<ReviewSubmitResponse> {
+    /** The warnings about references, which are not stored, because they depend on the reader and on other entries. */
+    private volatile List<String> references = List.of();
+
     private final ReviewContext context;
     private final Caller caller;
     private final RequestedWrite write;
@@ -100,8 +104,8 @@ final class Submission implements Change<ReviewSubmitResponse> {
                 // Other warnings may quote content that the readers of the request must not see.
                 .addAllWarnings(trial.warnings().stream()
                         .filter(Secrets::isAboutSecrecy)
-                        .toList())
-                .addAllWarnings(new PlaceholderWarnings(view, caller.namespace()).about(write));
+                        .toList());
+        references = new ReferenceWarnings(context.config(), caller, view).about(write);
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
                 .forEach(old -> command.delete(StoredRequest.key(old.id())));
@@ -163,7 +167,8 @@ final class Submission implements Change<ReviewSubmitResponse> {
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
-                .addAllWarnings(Stream.concat(stored.record().getWarningsList().stream(), trial.warnings().stream())
+                .addAllWarnings(Stream.of(stored.record().getWarningsList(), trial.warnings(), references)
+                        .flatMap(Collection::stream)
                         .distinct()
                         .toList());
     }

@@ -78,6 +78,15 @@ public final class ReferenceIndex {
         return within(unscanned, namespace, "");
     }
 
+    /** False if it is known that no entry refers to one of these. */
+    public synchronized boolean mayHaveUsers(String namespace, Collection<EntryName> names) {
+        EntryName first = unscanned.ceiling(new EntryName(namespace, "", ""));
+        return names.stream()
+                .anyMatch(name -> (first != null && first.namespace().equals(namespace))
+                        || users.containsKey(name)
+                        || users.containsKey(name.wholeGroup()));
+    }
+
     private static List<EntryName> within(NavigableSet<EntryName> names, String namespace, String group) {
         EntryName end =
                 group.isEmpty() ? new EntryName(namespace + "\0", "", "") : new EntryName(namespace, group + "\0", "");

@@ -381,7 +381,10 @@ class ReviewServiceTest extends OneReviewNode {
         require("vault");
         long id = request("alice", ENTRY, "${pay/old} ${vault/key} $${escaped/x} ${HOME} $$${open/x}");
 
-        assertThat(show("bob", id).getWarningsList()).singleElement().asString().contains(ENTRY, "group open");
+        assertThat(show("bob", id).getWarningsList())
+                .satisfiesExactly(
+                        broken -> assertThat(broken).startsWith(ENTRY + " cannot be resolved"),
+                        unreviewed -> assertThat(unreviewed).contains(ENTRY, "group open"));
     }
 
     @Test

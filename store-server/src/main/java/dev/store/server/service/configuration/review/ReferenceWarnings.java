@@ -1,0 +1,89 @@
+package dev.store.server.service.configuration.review;
+
+import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ReviewRule;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.server.service.configuration.publish.ApprovalRules;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.ReferenceAudit;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
+import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.Reference;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The warnings about references that a change request or a new rule gets. They hold for one caller and one read. */
+final class ReferenceWarnings {
+    private static final int MAX_UNREVIEWED = 16;
+
+    private final ConfigContext context;
+    private final Caller caller;
+    private final KeyspaceView view;
+
+    ReferenceWarnings(ConfigContext context, Caller caller, KeyspaceView view) {
+        this.context = context;
+        this.caller = caller;
+        this.view = view;
+    }
+
+    /** The entries that a write would break now, and its references to entries that one writer can change alone. */
+    List<String> about(RequestedWrite write) {
+        Map<EntryName, ConfigEntry> proposed = proposed(write);
+        ReferenceCheck check = context.references().check(caller, view);
+        ApprovalRules rules = context.approvalRules(view, caller.namespace());
+        Set<String> unreviewed = new LinkedHashSet<>();
+        proposed.forEach((name, next) -> {
+            if (rules.covers(name)) {
+                check.references(name, proposed::get).stream()
+                        .filter(reference -> !rules.covers(reference.target()))
+                        .limit(MAX_UNREVIEWED)
+                        .forEach(reference -> unreviewed.add(unreviewed(rules, name, next.getSecret(), reference)));
+            }
+        });
+        return Stream.concat(
+                        check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_UNREVIEWED))
+                .toList();
+    }
+
+    private static String unreviewed(ApprovalRules rules, EntryName name, boolean secret, Reference reference) {
+        return reference.isImport() || rules.followsPlaceholders(name)
+                ? name + " starts to use " + (secret ? "an entry" : reference.target())
+                        + ", which can change without approval until this request is approved"
+                : ReferenceAudit.unreviewed(name.toString(), secret, reference);
+    }
+
+    private Map<EntryName, ConfigEntry> proposed(RequestedWrite write) {
+        ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+        Map<EntryName, ConfigEntry> proposed = new TreeMap<>();
+        for (ConfigKey key : write.targets()) {
+            EntryName name = EntryName.of(caller.namespace(), key);
+            ProposedVersion.of(stored, name, write)
+                    .filter(next -> context.secrets().canOpen(stored, name, next))
+                    .ifPresent(next -> proposed.put(name, context.secrets().open(stored, name, next)));
+        }
+        for (ConfigDeletion deletion : write.deletions()) {
+            proposed.put(
+                    EntryName.of(caller.namespace(), deletion.getKey()),
+                    ConfigEntry.newBuilder().setDeleted(true).build());
+        }
+        return proposed;
+    }
+
+    /** The references from the readable entries of a group that its new rule leaves unreviewed. */
+    List<String> about(ReviewRule rule) {
+        ApprovalRules rules = context.approvalRules(view, caller.namespace()).with(rule);
+        ReferenceAudit audit = new ReferenceAudit(context, caller, view);
+        return context.references().graph(view).sources(caller.namespace(), rule.getGroup()).stream()
+                .flatMap(name -> audit.unreviewed(rules, name, name.toString()))
+                .limit(MAX_UNREVIEWED)
+                .toList();
+    }
+}

@@ -1,0 +1,29 @@
+package dev.store.server.service.configuration.review;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.ConfigDraft;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests an entry with many users. It has its own node, because the diagnostics of other tests would check all of them. */
+class ManyReferencesTest extends ReferringNode {
+    @Test
+    void thousandsOfUsersOfOneSecretAreCheckedAndCounted() {
+        publish("root", yaml("vault/db", "token: b").setSecret(true));
+        for (int first = 0; first < 5_000; first += 50) {
+            publish(
+                    "root",
+                    IntStream.range(first, first + 50)
+                            .mapToObj(i -> yaml("pay/app" + i, "t: ${vault/db:token}"))
+                            .toArray(ConfigDraft.Builder[]::new));
+        }
+
+        assertThat(publish("root", yaml("vault/db", "token: c"))).isEmpty();
+        assertThat(publish("root", yaml("vault/db", "x: 1")))
+                .hasSize(21)
+                .last()
+                .asString()
+                .startsWith("4980 more");
+    }
+}

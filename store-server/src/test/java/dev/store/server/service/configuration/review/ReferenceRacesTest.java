@@ -1,0 +1,69 @@
+package dev.store.server.service.configuration.review;
+
+import static dev.store.server.service.configuration.ConfigCalls.config;
+import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.release;
+import static dev.store.server.service.configuration.review.OneReviewNode.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ReviewRuleRequest;
+import dev.store.server.testing.TestCluster;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a rule with references on several members. */
+class ReferenceRacesTest {
+    private static ConfigPublishRequest overriding(String entry, String content) {
+        return release(text(entry, content)).toBuilder()
+                .setOverrideReason("test")
+                .build();
+    }
+
+    @Test
+    void noUnreviewedWriteIsOrderedAfterTheReferenceToItsEntryEvenAfterARestart(@TempDir Path directory)
+            throws Exception {
+        try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
+            publish(cluster.leader(), text("pay/root", "${shared/middle}"));
+            TestCluster.awaitServed("the feature level", () -> ReviewGrpc.newBlockingStub(
+                            cluster.leader().channel())
+                    .setRule(ReviewRuleRequest.newBuilder()
+                            .setGroup("pay")
+                            .setWithReferences(true)
+                            .build()));
+
+            for (int round = 0; round < 40; round++) {
+                String target = "free/target" + round;
+                Future<ConfigPublishResponse> reference = ConfigGrpc.newFutureStub(
+                                cluster.leader().channel())
+                        .publish(overriding(round % 2 == 0 ? "pay/app" : "shared/middle", "${" + target + "}"));
+                Future<ConfigPublishResponse> write = ConfigGrpc.newFutureStub(
+                                cluster.node(round % 3).channel())
+                        .publish(release(text(target, "unreviewed")));
+
+                long referred = reference.get().getHeader().getRevision();
+                try {
+                    assertThat(write.get().getHeader().getRevision()).isLessThan(referred);
+                } catch (ExecutionException e) {
+                    assertThat(GrpcErrors.fromGrpc(e.getCause()).code()).isEqualTo(ErrorCode.APPROVAL_REQUIRED);
+                }
+            }
+
+            TestCluster.Node restarted = cluster.follower();
+            restarted.stop();
+            cluster.restart(restarted);
+            cluster.awaitReady();
+            refused(ErrorCode.APPROVAL_REQUIRED, () -> config(restarted).publish(release(text("free/target39", "x"))));
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.store.server.service.configuration.review;
+
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewListRulesRequest;
+import dev.store.api.v1.ReviewRule;
+import dev.store.api.v1.ReviewRuleResponse;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests that labels, imports and placeholders do not lead around an approval rule. */
+class ReviewedReferencesTest extends ReferringNode {
+    private ReviewRuleResponse requireWithReferences(String group) {
+        return review("alice")
+                .setRule(rule(group).toBuilder().setWithReferences(true).build());
+    }
+
+    private void assertCovered(String... entries) {
+        for (String entry : entries) {
+            assertThat(references("carol", entry).getNeedsApproval()).as(entry).isTrue();
+            refused(ErrorCode.APPROVAL_REQUIRED, () -> publish("carol", yaml(entry, "limit: 999")));
+        }
+    }
+
+    private void assertFree(String... entries) {
+        for (String entry : entries) {
+            assertThat(references("carol", entry).getNeedsApproval()).as(entry).isFalse();
+            publish("carol", yaml(entry, "limit: 999"));
+        }
+    }
+
+    @Test
+    void theRuleOfSpringCoversTheLabelsThatCanReplaceIt() {
+        publish("carol", yaml("spring/shop.yml", "limit: 100"));
+        require("spring");
+
+        assertCovered("main/shop.yml", "master/shop.yml", "main/notes.yaml");
+        assertFree("dev/shop.yml");
+    }
+
+    @Test
+    void theRuleOfALabelCoversSpringWhileTheLabelFallsBackToIt() {
+        require("main");
+        assertCovered("spring/shop.yml");
+
+        review("bob")
+                .approve(decision(submit(
+                        "alice", ReviewChange.newBuilder().setPublish(drafts(yaml("main/shop.yml", "limit: 1"))))));
+
+        assertFree("spring/shop.yml");
+    }
+
+    @Test
+    void everyRuleCoversWhatItsGroupImports() {
+        publish(
+                "carol",
+                yaml("spring/shop.yml", """
+                        spring:
+                          config:
+                            import: [store:shared/a.yml, "optional:store:later/b.yml", "store:team/", "store:by/${region}.yml"]
+                        host: ${hosts/db:host}
+                        """),
+                yaml("shared/a.yml", "spring.config.import: optional:extra.yml"));
+        require("spring");
+
+        assertCovered(
+                "shared/a.yml",
+                "later/b.yml",
+                "team/any.yml",
+                "by/eu.yml",
+                "shared/extra.yml",
+                "shared/extra-prod.yml");
+        refused(ErrorCode.APPROVAL_REQUIRED, () -> config("carol").delete(deletion("shared/a.yml")));
+        assertFree("shared/other.yml", "hosts/db");
+    }
+
+    @Test
+    void aRuleWithReferencesCoversTargetsTransitivelyAndWhileTheyAreMissing() {
+        publish(
+                "root",
+                yaml("pay/app", "a: ${shared/a:x}\nb: ${later/b:x}\nc: $${escaped/c}"),
+                yaml("pay/secret", "a: ${vault/inner:x}").setSecret(true),
+                yaml("shared/a", "x: ${deep/d:x}"));
+        assertThat(require("pay").getWarningsList()).hasSize(3).noneMatch(warning -> warning.contains("vault"));
+        assertThat(own(report("root").getUnreviewedList())).hasSize(3);
+
+        assertThat(requireWithReferences("pay").getWarningsList()).isEmpty();
+
+        assertThat(own(report("root").getUnreviewedList())).isEmpty();
+        assertCovered("shared/a", "later/b", "deep/d", "vault/inner");
+        assertFree("shared/other", "escaped/c");
+    }
+
+    @Test
+    void theCoverageFollowsApprovedChanges() {
+        publish(
+                "carol",
+                yaml("pay/app", "a: ${shared/old:limit}"),
+                yaml("shared/old", "limit: 1"),
+                yaml("shared/new", "limit: 1"));
+        requireWithReferences("pay");
+        long id = submit(
+                "alice", ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "a: ${shared/new:limit}"))));
+        assertThat(show("bob", id).getWarningsList()).singleElement().asString().contains("starts to use shared/new");
+
+        review("bob").approve(decision(id));
+
+        assertCovered("shared/new");
+        assertFree("shared/old");
+        review("bob")
+                .approve(decision(
+                        submit("alice", ReviewChange.newBuilder().setPublish(drafts(yaml("shared/new", "limit: 2"))))));
+        assertThat(newest("shared/new").getVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void anImportFromAComputedGroupIsListedOrCoversTheNamespace() {
+        publish("carol", yaml("spring/shop.yml", "spring.config.import: \"store:${team}/a.yml\""));
+        require("spring");
+        assertThat(own(report("root").getUnreviewedList()))
+                .singleElement()
+                .asString()
+                .contains("depends on a placeholder");
+        assertFree("some/a.yml");
+
+        requireWithReferences("spring");
+
+        assertCovered("any/a.yml");
+        assertThat(own(report("root").getUnreviewedList())).isEmpty();
+    }
+
+    @Test
+    void settingARuleAgainDoesNotNarrowIt() {
+        requireWithReferences("pay");
+
+        assertThat(require("pay").getWithReferences()).isTrue();
+
+        List<ReviewRule> rules = review("alice")
+                .listRules(ReviewListRulesRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .build())
+                .getRulesList();
+        assertThat(rules).singleElement().matches(ReviewRule::getWithReferences);
+    }
+}
