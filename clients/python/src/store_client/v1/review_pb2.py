@@ -15,7 +15,7 @@ from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 from store_client.v1 import config_pb2 as store_dot_v1_dot_config__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/review.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\"Z\n\nReviewRule\x12\r\n\x05group\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x11\n\tset_at_ms\x18\x03 \x01(\x03\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\"\x8b\x01\n\x11ReviewRuleRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\r\n\x05group\x18\x03 \x01(\t\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"i\n\x12ReviewRuleResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08warnings\x18\x02 \x03(\t\x12\x17\n\x0fwith_references\x18\x03 \x01(\x08\"P\n\x16ReviewListRulesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\"z\n\x17ReviewListRulesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x05rules\x18\x02 \x03(\x0b\x32\x14.store.v1.ReviewRule\x12\x10\n\x08warnings\x18\x03 \x03(\t\"\xb2\x04\n\x0cReviewChange\x12\x31\n\x07publish\x18\x01 \x01(\x0b\x32\x1e.store.v1.ConfigPublishRequestH\x00\x12\x33\n\x08rollback\x18\x02 \x01(\x0b\x32\x1f.store.v1.ConfigRollbackRequestH\x00\x12/\n\x06\x64\x65lete\x18\x03 \x01(\x0b\x32\x1d.store.v1.ConfigDeleteRequestH\x00\x12\x36\n\nstart_gray\x18\x04 \x01(\x0b\x32 .store.v1.ConfigStartGrayRequestH\x00\x12\x36\n\x0cpromote_gray\x18\x05 \x01(\x0b\x32\x1e.store.v1.ConfigEndGrayRequestH\x00\x12\x36\n\nset_schema\x18\x06 \x01(\x0b\x32 .store.v1.ConfigSetSchemaRequestH\x00\x12<\n\rdelete_schema\x18\x07 \x01(\x0b\x32#.store.v1.ConfigDeleteSchemaRequestH\x00\x12<\n\rset_retention\x18\x08 \x01(\x0b\x32#.store.v1.ConfigSetRetentionRequestH\x00\x12-\n\x05purge\x18\t \x01(\x0b\x32\x1c.store.v1.ConfigPurgeRequestH\x00\x12-\n\x05\x61pply\x18\n \x01(\x0b\x32\x1c.store.v1.ConfigApplyRequestH\x00\x42\x07\n\x05write\"\xbd\x03\n\rChangeRequest\x12\n\n\x02id\x18\x01 \x01(\x03\x12,\n\x05state\x18\x02 \x01(\x0e\x32\x1d.store.v1.ChangeRequest.State\x12\x0c\n\x04kind\x18\x03 \x01(\t\x12\'\n\x07targets\x18\x04 \x03(\x0b\x32\x16.store.v1.ReviewTarget\x12\x11\n\trequester\x18\x05 \x01(\t\x12\x0e\n\x06\x61uthor\x18\x06 \x01(\t\x12\x0f\n\x07\x63omment\x18\x07 \x01(\t\x12\x17\n\x0fsubmitted_at_ms\x18\x08 \x01(\x03\x12\x11\n\tclosed_by\x18\t \x01(\t\x12\x17\n\x0f\x63losing_comment\x18\n \x01(\t\x12\x14\n\x0c\x63losed_at_ms\x18\x0b \x01(\x03\x12\x16\n\x0erequester_name\x18\x14 \x01(\t\x12\x16\n\x0e\x63losed_by_name\x18\x15 \x01(\t\"|\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x0e\n\nSTATE_OPEN\x10\x01\x12\x0f\n\x0bSTATE_STALE\x10\x02\x12\x12\n\x0eSTATE_APPROVED\x10\x03\x12\x12\n\x0eSTATE_REJECTED\x10\x04\x12\x13\n\x0fSTATE_WITHDRAWN\x10\x05\"Q\n\x0cReviewTarget\x12\r\n\x05group\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x14\n\x0c\x62\x61se_version\x18\x03 \x01(\x03\x12\x0e\n\x06schema\x18\x04 \x01(\x08\"\x9e\x01\n\x13ReviewSubmitRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12&\n\x06\x63hange\x18\x03 \x01(\x0b\x32\x16.store.v1.ReviewChange\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"\xa0\x01\n\x14ReviewSubmitResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12-\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequestH\x00\x88\x01\x01\x12\x10\n\x08warnings\x18\x03 \x03(\t\x12\x11\n\twithdrawn\x18\x04 \x03(\x03\x42\n\n\x08_request\"}\n\x11ReviewListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x0e\n\x06\x63losed\x18\x03 \x01(\x08\x12\x11\n\tbefore_id\x18\x04 \x01(\x03\x12\r\n\x05limit\x18\x05 \x01(\x05\"w\n\x12ReviewListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12)\n\x08requests\x18\x02 \x03(\x0b\x32\x17.store.v1.ChangeRequest\x12\x0c\n\x04more\x18\x03 \x01(\x08\"f\n\x10ReviewGetRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0e\n\x06reveal\x18\x04 \x01(\x08\"\xb6\x01\n\x11ReviewGetResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12#\n\x05\x64iffs\x18\x03 \x03(\x0b\x32\x14.store.v1.ReviewDiff\x12\x10\n\x08warnings\x18\x04 \x03(\t\x12\x16\n\x0e\x63\x61nnot_approve\x18\x05 \x01(\t\"N\n\nReviewDiff\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07unified\x18\x02 \x01(\t\x12\x0f\n\x07\x64\x65tails\x18\x03 \x03(\t\x12\x0e\n\x06masked\x18\x04 \x01(\x08\"\x84\x01\n\x15ReviewDecisionRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0f\n\x07\x63omment\x18\x04 \x01(\tB\x0c\n\n_operation\"\x97\x01\n\x16ReviewDecisionResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12)\n\x08outcomes\x18\x03 \x03(\x0b\x32\x17.store.v1.ConfigOutcome2\xd0\x04\n\x06Review\x12\x44\n\x07SetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n\nDeleteRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12P\n\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12G\n\x06Submit\x12\x1d.store.v1.ReviewSubmitRequest\x1a\x1e.store.v1.ReviewSubmitResponse\x12\x41\n\x04List\x12\x1b.store.v1.ReviewListRequest\x1a\x1c.store.v1.ReviewListResponse\x12>\n\x03Get\x12\x1a.store.v1.ReviewGetRequest\x1a\x1b.store.v1.ReviewGetResponse\x12L\n\x07\x41pprove\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponse\x12K\n\x06Reject\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/review.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\"s\n\nReviewRule\x12\r\n\x05group\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x11\n\tset_at_ms\x18\x03 \x01(\x03\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x12\x17\n\x0fwithout_imports\x18\x05 \x01(\x08\"\x8b\x01\n\x11ReviewRuleRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\r\n\x05group\x18\x03 \x01(\t\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"i\n\x12ReviewRuleResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08warnings\x18\x02 \x03(\t\x12\x17\n\x0fwith_references\x18\x03 \x01(\x08\"P\n\x16ReviewListRulesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\"z\n\x17ReviewListRulesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x05rules\x18\x02 \x03(\x0b\x32\x14.store.v1.ReviewRule\x12\x10\n\x08warnings\x18\x03 \x03(\t\"\xb2\x04\n\x0cReviewChange\x12\x31\n\x07publish\x18\x01 \x01(\x0b\x32\x1e.store.v1.ConfigPublishRequestH\x00\x12\x33\n\x08rollback\x18\x02 \x01(\x0b\x32\x1f.store.v1.ConfigRollbackRequestH\x00\x12/\n\x06\x64\x65lete\x18\x03 \x01(\x0b\x32\x1d.store.v1.ConfigDeleteRequestH\x00\x12\x36\n\nstart_gray\x18\x04 \x01(\x0b\x32 .store.v1.ConfigStartGrayRequestH\x00\x12\x36\n\x0cpromote_gray\x18\x05 \x01(\x0b\x32\x1e.store.v1.ConfigEndGrayRequestH\x00\x12\x36\n\nset_schema\x18\x06 \x01(\x0b\x32 .store.v1.ConfigSetSchemaRequestH\x00\x12<\n\rdelete_schema\x18\x07 \x01(\x0b\x32#.store.v1.ConfigDeleteSchemaRequestH\x00\x12<\n\rset_retention\x18\x08 \x01(\x0b\x32#.store.v1.ConfigSetRetentionRequestH\x00\x12-\n\x05purge\x18\t \x01(\x0b\x32\x1c.store.v1.ConfigPurgeRequestH\x00\x12-\n\x05\x61pply\x18\n \x01(\x0b\x32\x1c.store.v1.ConfigApplyRequestH\x00\x42\x07\n\x05write\"\xbd\x03\n\rChangeRequest\x12\n\n\x02id\x18\x01 \x01(\x03\x12,\n\x05state\x18\x02 \x01(\x0e\x32\x1d.store.v1.ChangeRequest.State\x12\x0c\n\x04kind\x18\x03 \x01(\t\x12\'\n\x07targets\x18\x04 \x03(\x0b\x32\x16.store.v1.ReviewTarget\x12\x11\n\trequester\x18\x05 \x01(\t\x12\x0e\n\x06\x61uthor\x18\x06 \x01(\t\x12\x0f\n\x07\x63omment\x18\x07 \x01(\t\x12\x17\n\x0fsubmitted_at_ms\x18\x08 \x01(\x03\x12\x11\n\tclosed_by\x18\t \x01(\t\x12\x17\n\x0f\x63losing_comment\x18\n \x01(\t\x12\x14\n\x0c\x63losed_at_ms\x18\x0b \x01(\x03\x12\x16\n\x0erequester_name\x18\x14 \x01(\t\x12\x16\n\x0e\x63losed_by_name\x18\x15 \x01(\t\"|\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x0e\n\nSTATE_OPEN\x10\x01\x12\x0f\n\x0bSTATE_STALE\x10\x02\x12\x12\n\x0eSTATE_APPROVED\x10\x03\x12\x12\n\x0eSTATE_REJECTED\x10\x04\x12\x13\n\x0fSTATE_WITHDRAWN\x10\x05\"Q\n\x0cReviewTarget\x12\r\n\x05group\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x14\n\x0c\x62\x61se_version\x18\x03 \x01(\x03\x12\x0e\n\x06schema\x18\x04 \x01(\x08\"\x9e\x01\n\x13ReviewSubmitRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12&\n\x06\x63hange\x18\x03 \x01(\x0b\x32\x16.store.v1.ReviewChange\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"\xa0\x01\n\x14ReviewSubmitResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12-\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequestH\x00\x88\x01\x01\x12\x10\n\x08warnings\x18\x03 \x03(\t\x12\x11\n\twithdrawn\x18\x04 \x03(\x03\x42\n\n\x08_request\"}\n\x11ReviewListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x0e\n\x06\x63losed\x18\x03 \x01(\x08\x12\x11\n\tbefore_id\x18\x04 \x01(\x03\x12\r\n\x05limit\x18\x05 \x01(\x05\"w\n\x12ReviewListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12)\n\x08requests\x18\x02 \x03(\x0b\x32\x17.store.v1.ChangeRequest\x12\x0c\n\x04more\x18\x03 \x01(\x08\"f\n\x10ReviewGetRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0e\n\x06reveal\x18\x04 \x01(\x08\"\xb6\x01\n\x11ReviewGetResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12#\n\x05\x64iffs\x18\x03 \x03(\x0b\x32\x14.store.v1.ReviewDiff\x12\x10\n\x08warnings\x18\x04 \x03(\t\x12\x16\n\x0e\x63\x61nnot_approve\x18\x05 \x01(\t\"N\n\nReviewDiff\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07unified\x18\x02 \x01(\t\x12\x0f\n\x07\x64\x65tails\x18\x03 \x03(\t\x12\x0e\n\x06masked\x18\x04 \x01(\x08\"\x84\x01\n\x15ReviewDecisionRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0f\n\x07\x63omment\x18\x04 \x01(\tB\x0c\n\n_operation\"\x97\x01\n\x16ReviewDecisionResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12)\n\x08outcomes\x18\x03 \x03(\x0b\x32\x17.store.v1.ConfigOutcome2\xd0\x04\n\x06Review\x12\x44\n\x07SetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n\nDeleteRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12P\n\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12G\n\x06Submit\x12\x1d.store.v1.ReviewSubmitRequest\x1a\x1e.store.v1.ReviewSubmitResponse\x12\x41\n\x04List\x12\x1b.store.v1.ReviewListRequest\x1a\x1c.store.v1.ReviewListResponse\x12>\n\x03Get\x12\x1a.store.v1.ReviewGetRequest\x1a\x1b.store.v1.ReviewGetResponse\x12L\n\x07\x41pprove\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponse\x12K\n\x06Reject\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.review_pb2', globals())
@@ -24,41 +24,41 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   DESCRIPTOR._options = None
   DESCRIPTOR._serialized_options = b'\n\020dev.store.api.v1P\001'
   _REVIEWRULE._serialized_start=81
-  _REVIEWRULE._serialized_end=171
-  _REVIEWRULEREQUEST._serialized_start=174
-  _REVIEWRULEREQUEST._serialized_end=313
-  _REVIEWRULERESPONSE._serialized_start=315
-  _REVIEWRULERESPONSE._serialized_end=420
-  _REVIEWLISTRULESREQUEST._serialized_start=422
-  _REVIEWLISTRULESREQUEST._serialized_end=502
-  _REVIEWLISTRULESRESPONSE._serialized_start=504
-  _REVIEWLISTRULESRESPONSE._serialized_end=626
-  _REVIEWCHANGE._serialized_start=629
-  _REVIEWCHANGE._serialized_end=1191
-  _CHANGEREQUEST._serialized_start=1194
-  _CHANGEREQUEST._serialized_end=1639
-  _CHANGEREQUEST_STATE._serialized_start=1515
-  _CHANGEREQUEST_STATE._serialized_end=1639
-  _REVIEWTARGET._serialized_start=1641
-  _REVIEWTARGET._serialized_end=1722
-  _REVIEWSUBMITREQUEST._serialized_start=1725
-  _REVIEWSUBMITREQUEST._serialized_end=1883
-  _REVIEWSUBMITRESPONSE._serialized_start=1886
-  _REVIEWSUBMITRESPONSE._serialized_end=2046
-  _REVIEWLISTREQUEST._serialized_start=2048
-  _REVIEWLISTREQUEST._serialized_end=2173
-  _REVIEWLISTRESPONSE._serialized_start=2175
-  _REVIEWLISTRESPONSE._serialized_end=2294
-  _REVIEWGETREQUEST._serialized_start=2296
-  _REVIEWGETREQUEST._serialized_end=2398
-  _REVIEWGETRESPONSE._serialized_start=2401
-  _REVIEWGETRESPONSE._serialized_end=2583
-  _REVIEWDIFF._serialized_start=2585
-  _REVIEWDIFF._serialized_end=2663
-  _REVIEWDECISIONREQUEST._serialized_start=2666
-  _REVIEWDECISIONREQUEST._serialized_end=2798
-  _REVIEWDECISIONRESPONSE._serialized_start=2801
-  _REVIEWDECISIONRESPONSE._serialized_end=2952
-  _REVIEW._serialized_start=2955
-  _REVIEW._serialized_end=3547
+  _REVIEWRULE._serialized_end=196
+  _REVIEWRULEREQUEST._serialized_start=199
+  _REVIEWRULEREQUEST._serialized_end=338
+  _REVIEWRULERESPONSE._serialized_start=340
+  _REVIEWRULERESPONSE._serialized_end=445
+  _REVIEWLISTRULESREQUEST._serialized_start=447
+  _REVIEWLISTRULESREQUEST._serialized_end=527
+  _REVIEWLISTRULESRESPONSE._serialized_start=529
+  _REVIEWLISTRULESRESPONSE._serialized_end=651
+  _REVIEWCHANGE._serialized_start=654
+  _REVIEWCHANGE._serialized_end=1216
+  _CHANGEREQUEST._serialized_start=1219
+  _CHANGEREQUEST._serialized_end=1664
+  _CHANGEREQUEST_STATE._serialized_start=1540
+  _CHANGEREQUEST_STATE._serialized_end=1664
+  _REVIEWTARGET._serialized_start=1666
+  _REVIEWTARGET._serialized_end=1747
+  _REVIEWSUBMITREQUEST._serialized_start=1750
+  _REVIEWSUBMITREQUEST._serialized_end=1908
+  _REVIEWSUBMITRESPONSE._serialized_start=1911
+  _REVIEWSUBMITRESPONSE._serialized_end=2071
+  _REVIEWLISTREQUEST._serialized_start=2073
+  _REVIEWLISTREQUEST._serialized_end=2198
+  _REVIEWLISTRESPONSE._serialized_start=2200
+  _REVIEWLISTRESPONSE._serialized_end=2319
+  _REVIEWGETREQUEST._serialized_start=2321
+  _REVIEWGETREQUEST._serialized_end=2423
+  _REVIEWGETRESPONSE._serialized_start=2426
+  _REVIEWGETRESPONSE._serialized_end=2608
+  _REVIEWDIFF._serialized_start=2610
+  _REVIEWDIFF._serialized_end=2688
+  _REVIEWDECISIONREQUEST._serialized_start=2691
+  _REVIEWDECISIONREQUEST._serialized_end=2823
+  _REVIEWDECISIONRESPONSE._serialized_start=2826
+  _REVIEWDECISIONRESPONSE._serialized_end=2977
+  _REVIEW._serialized_start=2980
+  _REVIEW._serialized_end=3572
 # @@protoc_insertion_point(module_scope)

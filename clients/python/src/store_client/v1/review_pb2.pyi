@@ -35,6 +35,7 @@ class ReviewRule(google.protobuf.message.Message):
     PRINCIPAL_FIELD_NUMBER: builtins.int
     SET_AT_MS_FIELD_NUMBER: builtins.int
     WITH_REFERENCES_FIELD_NUMBER: builtins.int
+    WITHOUT_IMPORTS_FIELD_NUMBER: builtins.int
     group: builtins.str
     """Empty: the whole namespace."""
     principal: builtins.str
@@ -43,6 +44,8 @@ class ReviewRule(google.protobuf.message.Message):
     """By the leader's clock, in ms since 1970."""
     with_references: builtins.bool
     """Whether the rule also covers every entry that the group refers to, directly or through other entries."""
+    without_imports: builtins.bool
+    """Whether the rule leaves out the entries that the group imports, because its principal may not manage the namespace."""
     def __init__(
         self,
         *,
@@ -50,8 +53,9 @@ class ReviewRule(google.protobuf.message.Message):
         principal: builtins.str = ...,
         set_at_ms: builtins.int = ...,
         with_references: builtins.bool = ...,
+        without_imports: builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms", "with_references", b"with_references"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms", "with_references", b"with_references", "without_imports", b"without_imports"]) -> None: ...
 
 global___ReviewRule = ReviewRule
 
@@ -71,7 +75,9 @@ class ReviewRuleRequest(google.protobuf.message.Message):
     group: builtins.str
     """Empty: the whole namespace."""
     with_references: builtins.bool
-    """For SetRule: extend the rule to every entry that the group refers to. False leaves an existing rule as it is."""
+    """For SetRule: extend the rule to every entry that the group refers to, which needs MANAGE on the whole namespace.
+    False leaves an existing rule as it is.
+    """
     def __init__(
         self,
         *,

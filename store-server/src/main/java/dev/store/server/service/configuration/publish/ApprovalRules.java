@@ -10,8 +10,10 @@ import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A rule covers its group, the groups that a Spring label can serve in its place, and what these import. A rule with references
  * also covers the targets of their placeholders. Imports and placeholders count transitively, also while the target is missing.
+ * Only a manager of the whole namespace sets such rules, or a team could block the writes of another by referring to its entries.
  */
 public final class ApprovalRules {
     /** One condition on a group replaces this many on its entries, which keeps a command small. */
@@ -37,8 +40,8 @@ public final class ApprovalRules {
     private final Set<String> groups = new TreeSet<>();
     private @Nullable Extent extent;
 
-    /** Only the rules with references. */
-    private @Nullable ApprovalRules extended;
+    /** The rules that follow imports (true), and those that follow all references (false). */
+    private final Map<Boolean, ApprovalRules> following = new HashMap<>();
 
     private ApprovalRules(String namespace, long revision, List<ReviewRule> rules, ReferenceGraph graph) {
         this.namespace = namespace;
@@ -88,16 +91,16 @@ public final class ApprovalRules {
                         || reached.patterns.stream().anyMatch(pattern -> pattern.matches(name)));
     }
 
-    /** Whether a rule extends to the placeholders of an entry, including those that the entry does not have yet. */
-    public boolean followsPlaceholders(EntryName name) {
-        if (extended == null) {
-            extended = new ApprovalRules(
-                    namespace,
-                    revision,
-                    rules.stream().filter(ReviewRule::getWithReferences).toList(),
-                    graph);
-        }
-        return extended.covers(name);
+    /** Whether a rule would cover the target of a reference, once an entry has it. */
+    public boolean follows(EntryName name, Reference reference) {
+        return following
+                .computeIfAbsent(reference.isImport(), imports -> {
+                    List<ReviewRule> followers = rules.stream()
+                            .filter(rule -> imports ? !rule.getWithoutImports() : rule.getWithReferences())
+                            .toList();
+                    return new ApprovalRules(namespace, revision, followers, graph);
+                })
+                .covers(name);
     }
 
     private Extent extent() {
@@ -117,7 +120,7 @@ public final class ApprovalRules {
     private Set<Reference> closure(boolean withReferences) {
         List<EntryName> roots = new ArrayList<>();
         rules.stream()
-                .filter(rule -> rule.getWithReferences() == withReferences)
+                .filter(rule -> rule.getWithReferences() == withReferences && !rule.getWithoutImports())
                 .flatMap(rule -> groupsOf(rule).stream())
                 .distinct()
                 .forEach(group -> roots.addAll(graph.sources(namespace, group)));

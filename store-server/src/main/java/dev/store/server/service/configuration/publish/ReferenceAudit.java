@@ -121,7 +121,7 @@ public final class ReferenceAudit {
             return subject
                     + " has an import whose group depends on a placeholder, so what it imports can change without approval";
         }
-        return subject + " has a placeholder into "
+        return subject + (reference.isImport() ? " imports from " : " has a placeholder into ")
                 + (secret ? "a group" : "group " + reference.target().group())
                 + ", which has no approval rule, so its value can change without approval";
     }

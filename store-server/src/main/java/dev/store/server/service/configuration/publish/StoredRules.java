@@ -51,6 +51,7 @@ public record StoredRules(KeyspaceView view, String namespace) {
                         .setPrincipal(cursor.keyRecord().modifiedBy())
                         .setSetAtMs(cursor.keyRecord().modifiedAtMs())
                         .setWithReferences(parse(cursor.keyRecord()).getWithReferences())
+                        .setWithoutImports(parse(cursor.keyRecord()).getWithoutImports())
                         .build());
             }
         }

@@ -54,7 +54,7 @@ final class ReferenceWarnings {
     }
 
     private static String unreviewed(ApprovalRules rules, EntryName name, boolean secret, Reference reference) {
-        return reference.isImport() || rules.followsPlaceholders(name)
+        return rules.follows(name, reference)
                 ? name + " starts to use " + (secret ? "an entry" : reference.target())
                         + ", which can change without approval until this request is approved"
                 : ReferenceAudit.unreviewed(name.toString(), secret, reference);

@@ -106,6 +106,9 @@ public final class ReviewService implements BindableService {
                 permissions.require(ConfigPermissions.permission(
                         action, new EntryName(caller.namespace(), request.getGroup(), "")));
             }
+            if (request.getWithReferences()) {
+                permissions.require(RuleChange.onNamespace(caller));
+            }
         });
         return permission.asAdminAction();
     }

@@ -3,11 +3,13 @@ package dev.store.server.service.configuration.review;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ReviewRule;
 import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.auth.Authorizer;
@@ -16,7 +18,9 @@ import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.publish.StoredRules;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,16 +75,20 @@ final class RuleChange implements Change<ReviewRuleResponse> {
         // Narrowing a rule is a removal, which needs another permission.
         extended =
                 withReferences || existing.filter(ReviewRule::getWithReferences).isPresent();
+        boolean withoutImports = !managesNamespace()
+                && existing.map(ReviewRule::getWithoutImports).orElse(true);
         ReviewRule next = ReviewRule.newBuilder()
                 .setGroup(group)
                 .setWithReferences(extended)
+                .setWithoutImports(withoutImports)
                 .build();
         warnings = Stream.concat(
                         modeWarning(context.config().authorizer()).stream(),
                         new ReferenceWarnings(context.config(), caller, rules.view()).about(next).stream())
                 .toList();
         long revision = rules.view().revision();
-        if (existing.isPresent() && existing.get().getWithReferences() == extended) {
+        if (existing.isPresent() && existing.get().getWithReferences() == extended
+                && existing.get().getWithoutImports() == withoutImports) {
             return Plan.unchanged(response(revision));
         }
         int count = all.size() + (existing.isPresent() ? 0 : 1);
@@ -93,7 +101,19 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                         StoredRules.key(group),
                         ApprovalRuleRecord.newBuilder()
                                 .setWithReferences(extended)
+                                .setWithoutImports(withoutImports)
                                 .build()));
+    }
+
+    /** The permission to set a rule that reaches the entries of other groups. */
+    static RequiredPermission onNamespace(Caller caller) {
+        return ConfigPermissions.permission(
+                AccessAction.ACCESS_ACTION_MANAGE, new EntryName(caller.namespace(), "", ""));
+    }
+
+    private boolean managesNamespace() {
+        return withReferences
+                || context.config().authorizer().permissions(caller).allows(onNamespace(caller));
     }
 
     private Plan<ReviewRuleResponse> remove(StoredRules rules) {

@@ -16,6 +16,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ConfigUser;
 import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.api.v1.ReferenceReport;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewSubmitResponse;
 import java.util.List;
@@ -175,18 +176,6 @@ class BrokenReferencesTest extends ReferringNode {
     }
 
     @Test
-    void theLengthOfASecretValueShowsOnlyToACallerWhoMayRevealIt() {
-        publish("root", yaml(DB, "token: " + "x".repeat(600_000)).setSecret(true));
-        String twice = "${vault/db:token}${vault/db:token}";
-
-        assertThat(publish("carol", text("pay/a", twice))).isEmpty();
-        assertThat(publish("root", text("pay/b", twice)))
-                .singleElement()
-                .asString()
-                .contains("more than");
-    }
-
-    @Test
     void aRequestShowsWhatItWouldBreakWhenItIsRead() {
         publish("root", yaml(DB, "token: b").setSecret(true));
         ReviewSubmitResponse update =
@@ -251,7 +240,8 @@ class BrokenReferencesTest extends ReferringNode {
 
         config("root").delete(deletion("certs/ca"));
 
-        assertThat(subjects(own(report("root").getBrokenList()))).containsExactly("pay/tls");
-        assertThat(report("root").getIncomplete()).isFalse();
+        ReferenceReport report = report("root");
+        assertThat(report.getIncomplete()).isFalse();
+        assertThat(subjects(own(report.getBrokenList()))).containsExactly("pay/tls");
     }
 }

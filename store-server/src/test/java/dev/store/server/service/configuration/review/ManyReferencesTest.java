@@ -6,8 +6,20 @@ import dev.store.api.v1.ConfigDraft;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests an entry with many users. It has its own node, because the diagnostics of other tests would check all of them. */
+/** Tests references with much data. It has its own node, because the diagnostics of other tests would check all of it. */
 class ManyReferencesTest extends ReferringNode {
+    @Test
+    void theLengthOfASecretValueShowsOnlyToACallerWhoMayRevealIt() {
+        publish("root", yaml("vault/db", "token: " + "x".repeat(600_000)).setSecret(true));
+        String twice = "${vault/db:token}${vault/db:token}";
+
+        assertThat(publish("carol", text("pay/a", twice))).isEmpty();
+        assertThat(publish("root", text("pay/b", twice)))
+                .singleElement()
+                .asString()
+                .contains("more than");
+    }
+
     @Test
     void thousandsOfUsersOfOneSecretAreCheckedAndCounted() {
         publish("root", yaml("vault/db", "token: b").setSecret(true));

@@ -4,6 +4,7 @@ import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewRule;
@@ -130,6 +131,25 @@ class ReviewedReferencesTest extends ReferringNode {
 
         assertCovered("any/a.yml");
         assertThat(own(report("root").getUnreviewedList())).isEmpty();
+    }
+
+    @Test
+    void theManagerOfOneGroupCannotBlockTheWritesOfAnother() {
+        access.role("team", grant("pay/", AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_MANAGE))
+                .token("erin", "team");
+        publish("carol", yaml("pay/app", "spring.config.import: optional:store:web/app"));
+
+        refused(ErrorCode.PERMISSION_DENIED, () -> review("erin")
+                .setRule(rule("pay").toBuilder().setWithReferences(true).build()));
+        assertThat(review("erin").setRule(rule("pay")).getWarningsList())
+                .singleElement()
+                .asString()
+                .contains("pay/app imports from group web");
+        assertThat(references("carol", "web/app").getNeedsApproval()).isFalse();
+
+        require("pay");
+        review("erin").setRule(rule("pay"));
+        assertCovered("web/app");
     }
 
     @Test
