@@ -1,5 +1,6 @@
 package dev.store.api.configuration;
 
+import dev.store.api.v1.ConfigKnown;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
@@ -141,9 +142,11 @@ final class ResolvingStream implements Calls.Stream<ConfigSubscribeRequest> {
     private synchronized void take(ConfigSubscribeResponse message, boolean first) {
         if (first) {
             // The member does not send these again, although the entries that they use may have changed.
-            start.getKnownList().stream()
-                    .filter(known -> !known.getResolution().isEmpty())
-                    .forEach(known -> outers.put(known.getKey(), new Outer()));
+            for (ConfigKnown known : start.getKnownList()) {
+                if (!known.getResolution().isEmpty()) {
+                    outers.put(known.getKey(), new Outer());
+                }
+            }
         }
         for (ConfigChange change : message.getChangesList()) {
             ConfigVersion version = new ConfigVersion(CompressedEntries.entry(change), false);

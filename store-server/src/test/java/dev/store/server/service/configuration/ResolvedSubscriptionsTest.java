@@ -6,6 +6,9 @@ import static dev.store.server.service.configuration.ConfigCalls.release;
 import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import dev.store.api.Limits;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -291,6 +294,31 @@ class ResolvedSubscriptionsTest {
             assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(subscriber.failure()))
                             .code())
                     .isEqualTo(ErrorCode.TOO_LARGE);
+        }
+    }
+
+    @Test
+    void theUsesOfOneSubscriptionHaveALimit() {
+        int targets = 250;
+        int fitting = Limits.CONFIG_SUBSCRIPTION_USES / targets;
+        String all = IntStream.range(0, targets).mapToObj(i -> "${uv/" + i + "}").collect(Collectors.joining());
+        publishMany("uv/", targets, "x");
+        publishMany("u/", fitting + 1, all);
+
+        WireSubscriber subscriber = subscribe(0, "root", resolving("i").addGroups("u"));
+
+        assertThat(subscriber.changes())
+                .hasSize(fitting + 1)
+                .filteredOn(ConfigChange::hasUnresolved)
+                .singleElement()
+                .matches(change -> change.getUnresolved().getMessage().contains("split the subscription"));
+    }
+
+    private static void publishMany(String prefix, int count, String content) {
+        for (int from = 0; from < count; from += Limits.CONFIG_RELEASE_ENTRIES) {
+            publish(IntStream.range(from, Math.min(count, from + Limits.CONFIG_RELEASE_ENTRIES))
+                    .mapToObj(i -> ConfigCalls.text(prefix + i, content))
+                    .toArray(ConfigDraft.Builder[]::new));
         }
     }
 

@@ -167,6 +167,7 @@ public final class ConfigDelivery extends Subscription {
                 resolve(resolved);
             } else if (!snapshotEndSent) {
                 snapshotEndSent = true;
+                running.snapshotSent();
                 inStep = true;
             } else if (!changes.isEmpty() || !nextStates(running)) {
                 // Each message holds the changes of only one revision.

@@ -63,6 +63,9 @@ final class ConfigSubscriberState {
     /** Whether the subscriber may have a secret. Its error messages could quote it, also those about other entries. */
     private volatile boolean holdsSecret;
 
+    /** Whether the subscriber has versions from an earlier stream that have not been checked for secrets yet. */
+    private volatile boolean unchecked;
+
     /** The version that was last sent, or else the one that the subscriber reported at the start. */
     private final Map<EntryName, Long> sent = new ConcurrentHashMap<>(1);
 
@@ -109,6 +112,7 @@ final class ConfigSubscriberState {
             // exists.
             if (covers(name)) {
                 sent.put(name, version.getVersion());
+                unchecked = true;
                 if (used != null) {
                     ResolutionIds.validate("known.resolution", version.getResolution());
                     used.known(name, version.getResolution());
@@ -277,7 +281,10 @@ final class ConfigSubscriberState {
                 affected.put(name, state);
             }
             for (EntryName outer : Objects.requireNonNull(used).usersOf(name)) {
-                affected.computeIfAbsent(outer, view::entry);
+                EntryState current = view.entry(outer);
+                if (current != null) {
+                    affected.put(outer, current);
+                }
             }
         });
         return List.copyOf(affected.values());
@@ -314,9 +321,14 @@ final class ConfigSubscriberState {
         holdsSecret = true;
     }
 
+    void snapshotSent() {
+        unchecked = false;
+    }
+
     /** A subscriber's error message, in the form that others may see. */
     String visibleFailure(String failure) {
-        return holdsSecret && !failure.isEmpty() && !failure.equals(Receipts.NEEDS_RESTART) ? WITHHELD : failure;
+        boolean mayQuoteSecret = unchecked || holdsSecret;
+        return mayQuoteSecret && !failure.isEmpty() && !failure.equals(Receipts.NEEDS_RESTART) ? WITHHELD : failure;
     }
 
     /** Records an acknowledgement with its visible failure, and returns the versions to which that is attributed. */

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.subscription;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
@@ -48,7 +49,7 @@ public final class EntryResolver {
 
     private final Set<EntryName> audited = new HashSet<>();
     private final Map<EntryName, ConfigEntry> opened = new HashMap<>();
-    private final Map<EntryName, JsonNode> trees = new HashMap<>();
+    private final Map<EntryName, Optional<JsonNode>> trees = new HashMap<>();
     private int openedBytes;
 
     /**
@@ -171,7 +172,10 @@ public final class EntryResolver {
 
     private @Nullable JsonNode tree(EntryName used) {
         ConfigEntry entry = open(used);
-        return trees.computeIfAbsent(used, name -> ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent()));
+        return trees.computeIfAbsent(
+                        used,
+                        name -> Optional.ofNullable(ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent())))
+                .orElse(null);
     }
 
     private Use lookUp(EntryName name) {
