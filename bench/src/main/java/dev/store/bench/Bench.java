@@ -27,7 +27,8 @@ import picocli.CommandLine.Command;
             AgeCommand.class,
             ConsulCommand.class,
             MigrateCommand.class,
-            InterfacesCommand.class
+            InterfacesCommand.class,
+            RotationCommand.class
         })
 public final class Bench {
     private Bench() {}
