@@ -64,11 +64,7 @@ public final class RotationBenchmark implements AutoCloseable {
     }
 
     private ConfigPlan plan(int number) {
-        return clients.get(number % clients.size())
-                .config()
-                .follow()
-                .resolved()
-                .as(Identity.of("instance-" + number));
+        return clients.get(number % clients.size()).config().follow().resolved().as(Identity.of("instance-" + number));
     }
 
     private PropagationDelay measure(List<ConfigPlan> plans, int expected, int times) throws InterruptedException {

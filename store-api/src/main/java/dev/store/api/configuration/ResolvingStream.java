@@ -1,6 +1,5 @@
 package dev.store.api.configuration;
 
-import dev.store.api.v1.ConfigKnown;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
@@ -17,6 +16,7 @@ import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigKnown;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;

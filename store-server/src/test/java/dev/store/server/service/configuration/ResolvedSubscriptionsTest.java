@@ -6,10 +6,8 @@ import static dev.store.server.service.configuration.ConfigCalls.release;
 import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import dev.store.api.Limits;
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.files.MasterKeyFile;
@@ -46,6 +44,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -301,7 +301,8 @@ class ResolvedSubscriptionsTest {
     void theUsesOfOneSubscriptionHaveALimit() {
         int targets = 250;
         int fitting = Limits.CONFIG_SUBSCRIPTION_USES / targets;
-        String all = IntStream.range(0, targets).mapToObj(i -> "${uv/" + i + "}").collect(Collectors.joining());
+        String all =
+                IntStream.range(0, targets).mapToObj(i -> "${uv/" + i + "}").collect(Collectors.joining());
         publishMany("uv/", targets, "x");
         publishMany("u/", fitting + 1, all);
 
