@@ -22,7 +22,7 @@ public final class StagedConfig implements AutoCloseable {
 
     /** Replaced after each whole message, so that it never has half of a revision. */
     @GuardedBy("this")
-    private Snapshot newest = new Snapshot(Map.of(), false, Map.of());
+    private Snapshot newest = new Snapshot(Map.of(), false);
 
     /** Whether a snapshot has been taken. Earlier changes outdate nothing. */
     @GuardedBy("this")
@@ -48,6 +48,11 @@ public final class StagedConfig implements AutoCloseable {
      */
     public record Snapshot(
             Map<ConfigName, ConfigVersion> versions, boolean confirmed, Map<ConfigName, StoreException> unresolved) {
+        /** Creates a snapshot without unresolved entries. */
+        public Snapshot(Map<ConfigName, ConfigVersion> versions, boolean confirmed) {
+            this(versions, confirmed, Map.of());
+        }
+
         /** Returns the version of an entry, if the entry exists. */
         public Optional<ConfigVersion> version(String entry) {
             return Optional.ofNullable(versions.get(ConfigName.of(entry))).filter(version -> !version.deleted());
