@@ -59,7 +59,10 @@ class RulesTab extends View {
             "Rules",
             [
                 { label: "Group", class: "wide", cell: (rule) => rule.group || html`<em>All groups</em>` },
-                { label: "Placeholders", cell: (rule) => (rule.with_references || !rule.group ? "Covered" : "Not covered") },
+                {
+                    label: "Placeholders",
+                    cell: (rule) => (rule.with_references || !rule.group ? "Covered" : "Not covered"),
+                },
                 { label: "Set by", cell: (rule) => rule.principal || "anonymous" },
                 { label: "Since", cell: (rule) => time(rule.set_at_ms) },
                 { label: "Actions", class: "actions", hideLabel: true, cell: remove },
@@ -77,10 +80,12 @@ class RulesTab extends View {
             body: () =>
                 html`${field("Group", input, "Leave it empty for the whole namespace.")}
                     <label class="check"
-                        ><input type="checkbox" name="references" />Also cover the entries that the group uses through placeholders</label
+                        ><input type="checkbox" name="references" />Also cover the entries that the group uses through
+                        placeholders</label
                     >
                     <p class="muted">Removing a rule needs the permission to override approvals.</p>`,
-            submit: (values) => this.#change("review/set-rule", String(values.get("group")).trim(), "Set", values.has("references")),
+            submit: (values) =>
+                this.#change("review/set-rule", String(values.get("group")).trim(), "Set", values.has("references")),
         });
     }
 
@@ -103,7 +108,9 @@ class RulesTab extends View {
      * @param {boolean} [references]
      */
     async #change(method, group, done, references = false) {
-        this.#warnings = (await call(method, { namespace: this.namespace, group, with_references: references })).warnings;
+        this.#warnings = (
+            await call(method, { namespace: this.namespace, group, with_references: references })
+        ).warnings;
         toast(`${done} the rule of ${scope(group)}.`);
         this.#rules.refresh();
     }

@@ -45,7 +45,9 @@ function entryLink(key) {
 
 /** @param {Api<"ConfigReferencesResponse">} references */
 function usedBy({ used_by: users, hidden_users: hidden }) {
-    const others = hidden ? notice("info", `Also used by ${count(hidden, "entry", "entries")} that you may not read.`) : nothing;
+    const others = hidden
+        ? notice("info", `Also used by ${count(hidden, "entry", "entries")} that you may not read.`)
+        : nothing;
     if (users.length === 0) return hidden ? others : empty({ icon: "file", title: "No entry uses this one" });
     const { rows, controls } = pager(users);
     return html`${table(

@@ -116,8 +116,8 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
     /** Completes a response. A slow check must not make a write that has succeeded time out. */
     @SuppressWarnings("unchecked") // A message's builder builds the same type.
     public CompletableFuture<T> addTo(T response) {
-        CompletableFuture<List<String>> found = warnings.exceptionally(failure ->
-                List.of(UNCHECKED + GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).getMessage()));
+        CompletableFuture<List<String>> found = warnings.exceptionally(failure -> List.of(
+                UNCHECKED + GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).getMessage()));
         if (deadline != null) {
             found = found.completeOnTimeout(
                     List.of(UNCHECKED + "it took too long; run \"store doctor\""),
@@ -126,7 +126,8 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
         }
         return found.thenApply(texts -> {
             Message.Builder result = response.toBuilder();
-            texts.forEach(text -> result.addRepeatedField(result.getDescriptorForType().findFieldByName("warnings"), text));
+            texts.forEach(text ->
+                    result.addRepeatedField(result.getDescriptorForType().findFieldByName("warnings"), text));
             return (T) result.build();
         });
     }

@@ -87,7 +87,8 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                         new ReferenceWarnings(context.config(), caller, rules.view()).about(next).stream())
                 .toList();
         long revision = rules.view().revision();
-        if (existing.isPresent() && existing.get().getWithReferences() == extended
+        if (existing.isPresent()
+                && existing.get().getWithReferences() == extended
                 && existing.get().getWithoutImports() == withoutImports) {
             return Plan.unchanged(response(revision));
         }
