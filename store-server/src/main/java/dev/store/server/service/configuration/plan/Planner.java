@@ -67,7 +67,11 @@ final class Planner {
                 .forEach(group -> ConfigRequests.name("group", group));
         for (ConfigDraft draft : whole.getDraftsList()) {
             try {
-                ConfigRequests.draft(draft);
+                // A copy of a stored entry has both its guess and the format that the guess has led to.
+                ConfigRequests.draft(
+                        draft.getType() == draft.getGuessedType()
+                                ? draft.toBuilder().clearType().build()
+                                : draft);
                 if (draft.getPlain()) {
                     throw ConfigRequests.invalid("plain", "true", "false in a plan; publish that entry by itself");
                 }
