@@ -115,6 +115,18 @@ public final class PlanSource {
         return groups;
     }
 
+    /** The entries of a group that are selected by name; empty if the plan needs the whole group or its schemas. */
+    public List<String> onlySelectedEntries(String group) {
+        String prefix = group + "/";
+        String schema = schemas.ceilingKey(prefix);
+        if (!hasSelection() || selectedGroups.contains(group) || (schema != null && schema.startsWith(prefix))) {
+            return List.of();
+        }
+        return Stream.concat(selectedEntries.stream(), namedSecrets.stream())
+                .filter(name -> name.startsWith(prefix))
+                .toList();
+    }
+
     /** The selected draft with its content; null if the source has none. */
     public @Nullable ConfigDraft draft(String name) {
         return drafts.get(name);

@@ -15,6 +15,7 @@ import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -34,9 +35,12 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
         List<EntryName> starts = (groups.isEmpty() ? Stream.of("") : groups.stream())
                 .map(group -> new EntryName(caller.namespace(), group, ""))
                 .toList();
-        (entriesOnly ? source.draftKeys().map(key -> EntryName.of(caller.namespace(), key)) : starts.stream())
-                .forEach(name -> context.authorizer()
-                        .require(caller, METHOD, ConfigPermissions.permission(AccessAction.ACCESS_ACTION_READ, name)));
+        Set<EntryName> withSchemas = new HashSet<>();
+        if (entriesOnly) {
+            source.draftKeys().forEach(key -> requireRead(EntryName.of(caller.namespace(), key)));
+        } else {
+            starts.stream().filter(this::requireGroupOrEntries).forEach(withSchemas::add);
+        }
         Map<String, ConfigEntry> entries = new HashMap<>();
         Map<String, ConfigSchema> schemas = new HashMap<>();
         context.view()
@@ -47,7 +51,7 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
                             .forEach(newest ->
                                     entries.put(PlanSource.name(newest.entry().getKey()), newest.entry()));
                     within(context.view().schemasFrom(start), start)
-                            .filter(schema -> !entriesOnly)
+                            .filter(schema -> withSchemas.contains(start))
                             .map(AttachedSchema::toProto)
                             .forEach(schema -> schemas.put(PlanSource.name(schema), schema));
                 }));
@@ -60,6 +64,25 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
         return new PlanComparison(source, entries, schemas, key -> stored.find(EntryName.of(caller.namespace(), key))
                 .filter(ConfigRecord::getSecret)
                 .isPresent());
+    }
+
+    /** Returns whether the caller may read the whole group, and so its schemas. Otherwise it must select entries that it may read. */
+    private boolean requireGroupOrEntries(EntryName group) {
+        boolean whole = context.authorizer()
+                .permissions(caller)
+                .allows(ConfigPermissions.permission(AccessAction.ACCESS_ACTION_READ, group));
+        List<String> selected = whole ? List.of() : source.onlySelectedEntries(group.group());
+        if (selected.isEmpty()) {
+            requireRead(group);
+        }
+        selected.forEach(name ->
+                requireRead(new EntryName(group.namespace(), group.group(), name.substring(name.indexOf('/') + 1))));
+        return selected.isEmpty();
+    }
+
+    private void requireRead(EntryName name) {
+        context.authorizer()
+                .require(caller, METHOD, ConfigPermissions.permission(AccessAction.ACCESS_ACTION_READ, name));
     }
 
     private static <T> Stream<T> within(NavigableMap<EntryName, T> from, EntryName start) {

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.review;
 
+import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
 import static dev.store.server.service.configuration.plan.PlanCalls.source;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -128,6 +130,29 @@ class PlanApprovalTest extends OneReviewNode {
         assertThat(plan("alice", wanted).summary().getStepsList())
                 .extracting(ConfigPlanStep::getWaits)
                 .containsExactly(false);
+    }
+
+    @Test
+    void aRoleWithAPartOfAGroupPlansTheEntriesThatItSelects() {
+        access.role("part", grant("pay/app", AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE))
+                .token("erin", "part");
+        Map<String, String> before = Map.of("pay/app", "1", "pay/app2", "1", "pay/db", "1", "schema pay/app", "{}");
+        PlanCalls.apply(config("alice"), pruning(namespace, source(before)));
+        ConfigPlanRequest.Builder request = pruning(namespace, source(Map.of("pay/app", "2")));
+        request.getSourceBuilder().addSelectedEntries(key("pay/app")).addSelectedEntries(key("pay/app2"));
+
+        ConfigApplyRequest step =
+                PlanCalls.plan(config("erin"), request).steps().get(0);
+
+        assertThat(step.getDraftsList()).hasSize(1);
+        assertThat(step.getDeletionsList()).extracting(ConfigDeletion::getKey).containsExactly(key("pay/app2"));
+        assertThat(step.getSchemasList()).isEmpty();
+        request.setMode(ConfigPlanRequest.Mode.MODE_COMPARE);
+        ConfigPlanRequest.Builder other = request.clone();
+        other.getSourceBuilder().addSelectedEntries(key("pay/db"));
+        refused(ErrorCode.PERMISSION_DENIED, () -> PlanCalls.plan(config("erin"), other));
+        request.getSourceBuilder().addSelectedGroups("pay");
+        refused(ErrorCode.PERMISSION_DENIED, () -> PlanCalls.plan(config("erin"), request));
     }
 
     @Test
