@@ -141,3 +141,25 @@ test("an override shows in the history, and makes an open request stale", async 
     await open("approvals", { request: "abc" });
     await expect(heading(page, "Request not found")).toBeVisible();
 });
+
+test("a request of a plan tells an entry from its schema", async ({ page, open, namespace, user, stored }) => {
+    const [alice, bob] = [await user("alice", "write", "manage"), await user("bob", "write", "manage", "approve")];
+    const old = { group: "shop", name: "old.yaml" };
+    await call("config/publish", { namespace, drafts: [draft("a: 1", { key: old })] });
+    const schemas = [key, { group: "shop" }].map((target) => ({ ...target, schema: base64('{"type": "object"}') }));
+    const apply = { drafts: [draft("max: 5")], deletions: [{ key: old }], schemas };
+    await call("review/submit", { namespace, change: { apply } }, { token: alice });
+
+    await open("approvals", {}, { token: bob });
+    await expect(page.getByRole("row", { name: /Request 1/ })).toContainText(
+        `Change ${entry}, shop/old.yaml, schema of ${entry} and 1 more`,
+    );
+    await link(page, "Request 1").click();
+    const targets = page.locator(".approvals-target");
+    await expect(targets.locator("h2")).toHaveText([entry, "shop/old.yaml", `schema of ${entry}`, "schema of shop"]);
+    await expect(targets).toContainText(["max: 5", "a: 1", "object", "object"]);
+    await button(page, "Approve").click();
+    await button(dialog(page, "Approve request 1?"), "Approve").click();
+    await expect(link(page, `schema of ${entry}`)).toHaveAttribute("href", /tab=schema/);
+    expect(await stored()).toBe("max: 5");
+});

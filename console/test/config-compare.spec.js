@@ -1,10 +1,8 @@
-import { mkdir, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { choose, keyOf, publish, review, row, selectAll, stored, summary, writeAll } from "./support/compare.js";
 import {
     base64,
     button,
     call,
-    cli,
     expect,
     expectAccessible,
     HOSTILE,
@@ -13,31 +11,6 @@ import {
     text,
     tokenWith,
 } from "./support/fixtures.js";
-import { seededRandom } from "./support/random.js";
-
-const keyOf = (path) => ({ group: path.split("/")[0], name: path.split("/")[1] });
-
-/** `entries` maps GROUP/NAME to a content, or to the fields of a draft. */
-function publish(namespace, entries) {
-    const drafts = Object.entries(entries).map(([path, entry]) => ({
-        key: keyOf(path),
-        type: "CONFIG_TYPE_YAML",
-        ...(entry.content ? entry : {}),
-        content: base64(entry.content ?? entry),
-    }));
-    return call("config/publish", { namespace, drafts });
-}
-
-const stored = async (namespace, path) => (await call("config/get", { namespace, key: keyOf(path) })).entry;
-const row = (page, name) =>
-    page.getByRole("listitem").filter({ has: page.getByRole("checkbox", { name, exact: true }) });
-const selectAll = (page) => page.getByRole("checkbox", { name: "Select all" }).check();
-const summary = (page) => page.locator("store-config-compare > p[role=status]");
-
-async function review(page) {
-    await page.getByRole("button", { name: /^Promote [\d,]+ selected/ }).click();
-    return page.getByRole("dialog");
-}
 
 test("two namespaces are compared, and the selected differences are promoted", async ({
     page,
@@ -111,13 +84,12 @@ test("a promotion does not overwrite a change that was made after the comparison
     await selectAll(page);
     await publish(namespace, { "shop/b": "v: hotfix" });
     const dialog = await review(page);
-    await button(dialog, `Promote to ${namespace}`).click();
-    await expect(dialog.getByRole("alert")).toContainText("Nothing was promoted. shop/b has changed");
-    await button(dialog, "Cancel").click();
+    await expect(dialog.getByRole("alert")).toContainText("shop/b has changed");
+    await button(dialog, "Close").click();
     await expect(row(page, "shop/b")).toContainText("Differs");
 
-    // This change comes after the console's own check, so only the expected version can catch it.
-    await page.route("**/config/publish", async (route) => {
+    // This change comes after the plan, so only the expected version can catch it.
+    await page.route("**/config/apply", async (route) => {
         await publish(namespace, { "shop/b": "v: later" });
         await route.continue();
     });
@@ -143,17 +115,24 @@ test("a promotion into a group that requires approval submits a change request",
     await expect(dialog).toContainText("Approval is required for 2 changes. The others take effect at once.");
     await page.screenshot({ path: info.outputPath("approval.png") });
     await button(dialog, `Promote to ${namespace}`).click();
-    await button(page, "Request approval").click();
     await expect(link(page, "Show requests")).toHaveAttribute("href", `#/approvals?ns=${namespace}`);
     await expect(summary(page)).toContainText("2 differences, 1 equal");
     const { requests } = await call("review/list", { namespace });
     expect(requests).toMatchObject([
-        { kind: "publish", targets: [{ group: "shop", name: "a", base_version: "0" }] },
-        { kind: "set_schema", targets: [{ group: "shop", name: "" }] },
+        {
+            kind: "apply",
+            targets: [
+                { group: "shop", name: "a", base_version: "0" },
+                { name: "", schema: true },
+            ],
+        },
     ]);
     await selectAll(page);
-    await expect(await review(page)).toContainText("already has 2 open requests: Request 2, Request 1.");
-    await page.screenshot({ path: info.outputPath("duplicates.png") });
+    await expect(await review(page)).toContainText("already has 1 open request: Request 1.");
+    await dialog.getByLabel("This is an emergency").check();
+    await dialog.getByLabel("Reason for the override").fill("outage");
+    await button(dialog, `Promote to ${namespace}`).click();
+    await expect(summary(page)).toContainText("0 differences, 3 equal");
 });
 
 test("a narrow role compares what it may read, in pages, and is never denied", async ({ page, open, namespace }) => {
@@ -185,94 +164,64 @@ test("a narrow role compares what it may read, in pages, and is never denied", a
     expect(denied).toEqual([]);
 });
 
-test("a directory is compared and promoted, and the files that are skipped are named", async ({
+test("an invalid entry with a new schema writes nothing", async ({ page, open, namespace }) => {
+    const from = `${namespace}-staging`;
+    const schema = (maximum) => base64(JSON.stringify({ properties: { max: { maximum } } }));
+    await publish(namespace, { "shop/limits": "max: 500" });
+    await publish(from, { "shop/limits": "max: 200" });
+    await call("config/set-schema", { namespace: from, group: "shop", schema: schema(100), force: true });
+    await open("config", { tab: "compare", from });
+    await selectAll(page);
+    const dialog = await review(page);
+    await expect(dialog.getByRole("alert")).toContainText("shop/limits");
+    await expect(dialog.getByRole("button")).toHaveText(["Close"]);
+    await expect(dialog.getByRole("checkbox")).toHaveCount(0);
+    expect((await call("config/list-schemas", { namespace })).schemas).toEqual([]);
+    expect(text((await stored(namespace, "shop/limits")).content)).toBe("max: 500");
+});
+
+test("breaking a placeholder needs force, and a deletion leaves the rest alone", async ({
     page,
     open,
     namespace,
 }, info) => {
-    const same = { content: "a: 1", labels: { team: "shop" } };
-    await publish(namespace, {
-        "shop/limits": same,
-        "shop/same": same,
-        "shop/latin.txt": { content: "a", type: "CONFIG_TYPE_TEXT" },
-    });
-    const directory = info.outputPath("export");
-    await cli("config", "export", directory, "--namespace", namespace);
-    const write = async (path, content) => {
-        await mkdir(dirname(join(directory, path)), { recursive: true });
-        await writeFile(join(directory, path), content);
-    };
-    await write("shop/limits.yaml", "\ufeffa: 2\r\n");
-    await write("shop/latin.txt", Buffer.from([0xe9]));
-    await write("web/new.json", "{}");
-    await write("web/app.ini", "[a]\nb = 1\n");
-    await write("web/loose.ini", "[not ini");
-    for (const path of ["README.md", "web/deep/a.yaml", `web/${HOSTILE}`, ".git/a", ".git/b"]) await write(path, "a");
-
-    await open("config", { tab: "compare" });
-    const choose = () => page.locator("input[type=file]").setInputFiles(directory);
-    await choose();
-    await expect(page.getByRole("list", { name: "Skipped files" }).locator("code")).toHaveText([
-        ".git/",
-        "README.md",
-        "shop/latin.txt",
-        `web/${HOSTILE}`,
-        "web/deep/a.yaml",
-    ]);
-    await expect(summary(page)).toContainText("4 differences, 1 equal");
-    await selectAll(page);
-    await page.screenshot({ path: info.outputPath("directory.png"), fullPage: true });
-    await button(await review(page), `Promote to ${namespace}`).click();
-    await expect(summary(page)).toContainText("0 differences, 5 equal");
-    expect(await stored(namespace, "shop/limits")).toMatchObject({
-        content: base64("\ufeffa: 2\r\n"),
-        labels: same.labels,
-    });
-    expect((await stored(namespace, "web/new.json")).type).toBe("CONFIG_TYPE_JSON");
-    expect((await stored(namespace, "web/app.ini")).text_type).toBe("CONFIG_TYPE_INI");
-
-    await write("manifest.json", '{"entries": [{"group": "shop"}]}');
-    await choose();
-    await expect(page.getByRole("alert")).toContainText(
-        "manifest.json is not a manifest of store config export: entry 1",
-    );
+    const from = `${namespace}-staging`;
+    await publish(namespace, { "db/old": "url: a", "db/other": "a: 1", "shop/app": 'db: "${db/old:url}"' });
+    await call("config/set-schema", { namespace, group: "db", schema: base64("{}") });
+    await publish(from, { "db/new": "url: a" });
+    await open("config", { tab: "compare", from });
+    await row(page, "db/old").getByRole("checkbox").check();
+    const dialog = await review(page);
+    await expect(dialog.getByRole("alert")).toContainText(/would break references.*shop\/app/);
+    await expect(button(dialog, `Promote to ${namespace}`)).toBeHidden();
+    await dialog.getByLabel("Force the promotion").check();
+    await expect(dialog).toContainText(/Deletes 1: db\/old.*shop\/app/s);
+    await page.screenshot({ path: info.outputPath("forced.png") });
+    await button(dialog, `Promote to ${namespace}`).click();
+    await expect(summary(page)).toContainText("4 differences");
+    await expect(stored(namespace, "db/old")).rejects.toThrow("CONFIG_NOT_FOUND");
 });
 
-test("a damaged manifest gives well-formed entries, or an error that names it", async ({ page, open }) => {
-    const random = seededRandom();
-    const odd = [null, undefined, 1, true, "", "..", "a/b", "constructor", [], ["a"], {}, { a: null }, { a: {} }];
-    const manifests = Array.from({ length: 300 }, () => {
-        const entry = { group: "g", name: "n", file: "g/n.txt", type: "text", description: "", labels: { a: "b" } };
-        entry[Object.keys(entry)[random(6)]] = odd[random(odd.length)];
-        const json = JSON.stringify({ entries: random(4) ? [entry] : [entry, odd[random(odd.length)]] });
-        return random(4) ? json : json.slice(0, random(json.length));
-    });
+test("a large plan goes in parts, and says which steps failed or wait", async ({ page, open, namespace }, info) => {
+    const filler = `# ${"x".repeat(70)}\n`.repeat(10_000);
+    const files = { "a/one.yaml": `v: 1\n${filler}`, "a/two.yaml": `v: "\${a/one.yaml:v}"\n${filler}` };
     await open("config", { tab: "compare" });
-    const outcomes = await page.evaluate(async (texts) => {
-        const { readDirectory } = await import(
-            new URL("../views/config/compare/directory.js", document.querySelector("script[src$='shell/app.js']").src)
-        );
-        const file = (path, content) =>
-            Object.defineProperty(new File([content], path), "webkitRelativePath", { value: `d/${path}` });
-        const read = (manifest) => readDirectory([file("manifest.json", manifest), file("g/n.txt", "a")]);
-        return Promise.all(
-            texts.map((manifest) =>
-                read(manifest).then(
-                    ({ files }) => [...files.values()],
-                    ({ message }) => message,
-                ),
-            ),
-        );
-    }, manifests);
-    const errors = outcomes.filter((outcome) => typeof outcome === "string");
-    expect(errors.filter((message) => !message.startsWith("manifest.json is not a manifest"))).toEqual([]);
-    const items = outcomes.filter(Array.isArray).flat();
-    const texts = items.flatMap(({ key, description, labels }) => [
-        key.group,
-        key.name,
-        description,
-        ...Object.values(labels),
-    ]);
-    expect(new Set(texts.map((value) => typeof value))).toEqual(new Set(["string"]));
-    expect(new Set(items.map(({ format }) => format))).toEqual(new Set(["text"]));
+    await choose(page, await writeAll(info.outputPath("large"), files));
+    await call("review/set-rule", { namespace, group: "a" });
+    await selectAll(page);
+    await button(await review(page), `Promote to ${namespace}`).click();
+    const dialog = page.getByRole("dialog");
+    await expect(dialog).toContainText("Submitted 1 change for approval. 1 change must wait");
+    await button(dialog, "Close").click();
+
+    await call("review/delete-rule", { namespace, group: "a" });
+    let steps = 0;
+    await page.route("**/config/apply", async (route) => {
+        if (++steps === 2) await publish(namespace, { "a/two.yaml": "v: hotfix" });
+        await route.continue();
+    });
+    await selectAll(page);
+    await button(await review(page), `Promote to ${namespace}`).click();
+    await expect(dialog.getByRole("alert")).toContainText("Only a part of the plan was made. Promoted 1 change");
+    expect(text((await stored(namespace, "a/one.yaml")).content)).toBe(files["a/one.yaml"]);
 });

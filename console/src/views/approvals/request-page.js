@@ -9,7 +9,7 @@ import { openDialog } from "../../ui/dialog.js";
 import "../../ui/diff.js";
 import { errorNotice, facts, field, loaded, notice, pageHeader, time } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
-import { stateBadge, stateName, summary, targetName } from "./request.js";
+import { stateBadge, stateName, summary, targetName, targetTitle } from "./request.js";
 
 /** @typedef {import("./request.js").ChangeRequest} ChangeRequest */
 
@@ -82,7 +82,7 @@ class RequestPage extends View {
                     ])}
                 </div>
             </div>
-            ${closed ? nothing : [this.#secrets(diffs), (this.#revealed ?? diffs).map((diff) => this.#diff(diff))]}`;
+            ${closed ? nothing : [this.#secrets(diffs), (this.#revealed ?? diffs).map((diff, i) => this.#diff(diff, targetTitle(request.targets[i])))]}`;
     }
 
     /**
@@ -109,8 +109,11 @@ class RequestPage extends View {
         );
     }
 
-    /** @param {Api<"ReviewDiff">} diff */
-    #diff({ target, details, unified, masked }) {
+    /**
+     * @param {Api<"ReviewDiff">} diff
+     * @param {string} target
+     */
+    #diff({ details, unified, masked }, target) {
         return html`<section class="card approvals-target">
             <div class="card-header">
                 <h2>${target}</h2>
@@ -168,8 +171,9 @@ class RequestPage extends View {
 
 /** @param {Api<"ReviewTarget">} target */
 function historyLink(target) {
-    const params = target.name ? { entry: targetName(target), tab: "history" } : { q: `${target.group}/` };
-    return html`<div><a href=${href("config", params)}>${targetName(target)}</a></div>`;
+    const tab = target.schema ? "schema" : "history";
+    const params = target.name ? { entry: targetName(target), tab } : { q: `${target.group}/` };
+    return html`<div><a href=${href("config", params)}>${targetTitle(target)}</a></div>`;
 }
 
 customElements.define("store-approvals-request", RequestPage);

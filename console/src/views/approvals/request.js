@@ -16,6 +16,7 @@ const VERBS = {
     delete_schema: "Delete the schema of",
     set_retention: "Set the retention of",
     purge: "Purge",
+    apply: "Change",
 };
 
 /** @type {Record<string, [import("../../ui/parts.js").Tone, string]>} */
@@ -32,10 +33,18 @@ export function targetName({ group, name }) {
     return name ? `${group}/${name}` : group;
 }
 
+/**
+ * A request of the kind "apply" can have both an entry and its schema as targets.
+ * @param {Api<"ReviewTarget">} target
+ */
+export function targetTitle(target) {
+    return `${target.schema ? "schema of " : ""}${targetName(target)}`;
+}
+
 /** @param {ChangeRequest} request */
 export function summary({ kind, targets }) {
     const rest = targets.length - NAMES_SHOWN;
-    const names = targets.slice(0, NAMES_SHOWN).map(targetName).join(", ");
+    const names = targets.slice(0, NAMES_SHOWN).map(targetTitle).join(", ");
     return `${VERBS[kind] ?? kind} ${names}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 

@@ -83,7 +83,7 @@ export function entryHref(key, params = {}) {
     return href("config", { entry: pathOf(key), q, deleted, ...params });
 }
 
-/** @param {Api<"ConfigEntry">} entry */
+/** @param {Pick<Api<"ConfigEntry">, "type" | "text_type">} entry */
 export function formatOf(entry) {
     const type = entry.type === "CONFIG_TYPE_TEXT" ? entry.text_type : entry.type;
     return /** @type {Format} */ (type.replace("CONFIG_TYPE_", "").toLowerCase());

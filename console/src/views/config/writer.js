@@ -16,20 +16,10 @@ const KINDS = /** @type {const} */ ({
     "config/delete": "delete",
     "config/start-gray": "start_gray",
     "config/promote-gray": "promote_gray",
-    "config/set-schema": "set_schema",
-    "config/delete-schema": "delete_schema",
 });
 
 /** A dialog opens after this long even if the node has not listed the rules. */
 const RULES_MS = 5000;
-
-/**
- * @param {Api<"ReviewRule">[]} rules
- * @param {import("./entry.js").Key} key
- */
-export function isRuled(rules, key) {
-    return rules.some(({ group }) => !group || group === key.group);
-}
 
 /**
  * Tells a dialog's user beforehand that a rule applies. If the rules cannot be read, the write still reports it.
@@ -47,8 +37,6 @@ export async function approvalNotice(target) {
 export class Writer {
     /** @type {{override: string} | undefined} */
     #choice;
-    /** Whether a write has become a change request. */
-    requested = false;
 
     /**
      * @template {keyof typeof KINDS} M
@@ -59,9 +47,7 @@ export class Writer {
     async send(method, request) {
         /** @param {object} fields */
         const write = async (fields) => {
-            const response = await (method.endsWith("-schema")
-                ? call(method, { ...request, ...fields })
-                : guardProtection((guard) => call(method, { ...guard, ...request, ...fields })));
+            const response = await guardProtection((guard) => call(method, { ...guard, ...request, ...fields }));
             // The dialog of a deletion has already named the entries.
             if ("warnings" in response && method !== "config/delete") await showBroken(response.warnings);
             return response;
@@ -80,7 +66,6 @@ export class Writer {
             const link = { label: "Show request", href: href("approvals", { request: submitted.id }) };
             toast(`Submitted request ${submitted.id} for approval.`, link);
         } else toast("The request would change nothing.");
-        this.requested = true;
         return undefined;
     }
 }

@@ -9,16 +9,17 @@ import { href, hrefWith, navigate } from "../../../core/router.js";
 import { canReadAll } from "../../../core/session.js";
 import { Signal } from "../../../core/signal.js";
 import { View } from "../../../core/view.js";
+import { openDialog } from "../../../ui/dialog.js";
 import { icon } from "../../../ui/icons.js";
 import { empty, errorNotice, field, loaded, notice, pageHeader, searchField } from "../../../ui/parts.js";
 import { pager } from "../../../ui/table.js";
-import { compare, obstacle } from "./differences.js";
+import { compare } from "./comparison.js";
 import { readDirectory } from "./directory.js";
 import { confirmPromotion } from "./promote-dialog.js";
 import "./row.js";
 
-/** @typedef {Awaited<ReturnType<typeof compare>>} Comparison */
-/** @typedef {import("./differences.js").Difference} Difference */
+/** @typedef {import("./comparison.js").Comparison} Comparison */
+/** @typedef {import("./comparison.js").Difference} Difference */
 
 /** The chosen directory. It outlasts the page, which is created anew for another target. */
 const directory = new Signal(/** @type {import("./directory.js").Directory | undefined} */ (undefined));
@@ -95,8 +96,11 @@ class ComparePage extends View {
         input.value = "";
         this.reading = true;
         try {
-            directory.value = await readDirectory(files);
-            if (this.isConnected) this.#start(true);
+            const read = await readDirectory(files);
+            if (this.isConnected && (await confirmUpload(read))) {
+                directory.value = read;
+                this.#start(true);
+            }
         } catch (failure) {
             directory.value = undefined;
             this.failure = failure;
@@ -105,13 +109,13 @@ class ComparePage extends View {
     }
 
     /** @param {Comparison} comparison */
-    async #promote({ sides, differences }) {
-        const selected = differences.filter(({ id }) => this.#selected.has(id));
+    async #promote(comparison) {
+        const selected = comparison.differences.filter(({ id }) => this.#selected.has(id));
         if (this.#promoting) return;
         this.#promoting = true;
         this.failure = undefined;
         try {
-            if (await confirmPromotion(sides, selected)) this.#again();
+            if (await confirmPromotion(comparison, selected)) this.#again();
         } catch (failure) {
             this.failure = failure;
         }
@@ -182,8 +186,7 @@ class ComparePage extends View {
         const { rows, controls } = pager(skipped, 10, "skipped");
         return notice(
             "warning",
-            html`<strong>Skipped ${count(skipped.length, "path")}.</strong> The console reads GROUP/NAME files and
-                exports. For other layouts, use <code>store config apply</code>.
+            html`<strong>Skipped ${count(skipped.length, "path")}.</strong>
                 <ul class="config-names" aria-label="Skipped files">
                     ${rows.map(([path, reason]) => html`<li><code>${printable(path)}</code> · ${reason}</li>`)}
                 </ul>
@@ -197,7 +200,7 @@ class ComparePage extends View {
             return loaded(this.#comparison, (comparison) => this.#result(comparison));
         const text = this.params.from
             ? "The source and the target are the same namespace."
-            : "Name another namespace, or choose a directory with GROUP/NAME files. Nothing changes until you confirm.";
+            : "Name another namespace, or choose a directory. Nothing changes until you confirm.";
         return html`<div class="card">${empty({ icon: "branch", title: "Choose a source", text })}</div>`;
     }
 
@@ -208,11 +211,7 @@ class ComparePage extends View {
             unreadable
                 ? `Left out: ${count(unreadable, "entry", "entries")} that your role may read on only one side.`
                 : "",
-            allSchemas
-                ? ""
-                : sides.directory
-                  ? "Schemas are not compared."
-                  : "Schemas are compared only in groups that you may read completely.",
+            allSchemas ? "" : "Schemas are compared only in groups that you may read completely.",
         ].join(" ");
         const secrets = differences.filter(({ state }) => state === "unknown").length;
         const where = sides.group ? ` in the group ${sides.group}` : "";
@@ -235,7 +234,7 @@ class ComparePage extends View {
         const wanted = (this.params.q ?? "").toLowerCase();
         const shown = differences.filter(({ path }) => path.toLowerCase().includes(wanted));
         // Copying a secret, and deleting, each take a click of their own.
-        const routine = shown.filter((one) => one.source && !one.secret && !obstacle(one, sides));
+        const routine = shown.filter((one) => one.state !== "removed" && !one.secret && !one.obstacle);
         const all = routine.length > 0 && routine.every(({ id }) => this.#selected.has(id));
         /** @type {(items: Difference[], selected: boolean) => void} */
         const select = (items, selected) => {
@@ -277,6 +276,29 @@ class ComparePage extends View {
             ${rows.length ? list : html`<p class="card-body muted">No name matches.</p>`} ${controls}
         </section>`;
     }
+}
+
+/**
+ * Shows which files a comparison sends. A browser sees no rules of git outside the chosen directory.
+ * @param {import("./directory.js").Directory} chosen
+ */
+function confirmUpload({ name, sent, checkout }) {
+    const unseen = checkout
+        ? "The console cannot read your global git ignore file."
+        : `The browser shows no .git directory in ${name}, so the console cannot read the ignore rules of a checkout around it.`;
+    return openDialog({
+        title: `Send ${count(sent.length, "file")} for comparison?`,
+        confirm: "Send and compare",
+        local: true,
+        body: () =>
+            html`<p>
+                    The cluster compares these files, and stores nothing. A file marked as secret is sent only if you
+                    select it.
+                </p>
+                ${notice("warning", html`${unseen} If the list has a private file, use <code>store config apply</code>.`)}
+                ${field("Files", html`<textarea readonly rows="8" .value=${sent.map(printable).join("\n")}></textarea>`)}`,
+        submit: () => Promise.resolve(true),
+    });
 }
 
 customElements.define("store-config-compare", ComparePage);

@@ -5,17 +5,17 @@ import { Component } from "../../../core/element.js";
 import { Query } from "../../../core/query.js";
 import { icon } from "../../../ui/icons.js";
 import { badge, loaded } from "../../../ui/parts.js";
-import { ABSENT, loadVersion } from "../entry.js";
+import { ABSENT, formatOf, loadVersion, pathOf } from "../entry.js";
 import { contentDiff } from "../forms.js";
 import { secretBadge } from "../secret.js";
-import { obstacle } from "./differences.js";
+import { readSchemas } from "./listing.js";
 
-/** @typedef {import("./differences.js").Difference} Difference */
-/** @typedef {import("./differences.js").Sides} Sides */
+/** @typedef {import("./comparison.js").Difference} Difference */
+/** @typedef {import("./comparison.js").Sides} Sides */
 
-/** @param {Difference} difference */
-export function titleOf({ path, key, schema }) {
-    return !schema ? path : key.name ? `Schema of ${path}` : `Schema of the group ${key.group}`;
+/** @param {Api<"ConfigPlanItem">} item */
+export function titleOf({ key, schema }) {
+    return !schema ? pathOf(key) : key?.name ? `Schema of ${pathOf(key)}` : `Schema of the group ${key?.group}`;
 }
 
 /** One difference, with its checkbox. It loads the diff when the user opens it, and fires `toggle-selection`. */
@@ -26,10 +26,7 @@ class DifferenceRow extends Component {
         this,
         () => (this.open ? this.difference.id : undefined),
         (_, signal) =>
-            Promise.all([
-                contentOf(this.sides.to, this.difference.target, signal),
-                contentOf(this.sides.from, this.difference.source, signal),
-            ]),
+            Promise.all([before(this.sides, this.difference, signal), after(this.sides, this.difference, signal)]),
     );
 
     constructor() {
@@ -42,8 +39,10 @@ class DifferenceRow extends Component {
 
     render() {
         const { difference, sides, open } = this;
-        const title = titleOf(difference);
-        const blocked = obstacle(difference, sides);
+        const title = titleOf(difference.item);
+        const blocked = difference.obstacle;
+        const { diff, details } = difference.item;
+        const fields = [...(diff ? ["content"] : []), ...details.map((detail) => detail.split(":")[0])];
         const state = {
             added: badge("ok", `Only in ${sides.from}`),
             changed: badge("warning", "Differs"),
@@ -59,7 +58,9 @@ class DifferenceRow extends Component {
                         @change=${() => this.dispatchEvent(new Event("toggle-selection"))}
                     /><span>${title}</span>
                 </label>
-                <small>${[difference.fields.join(", "), blocked].filter(Boolean).join(" · ")}</small>
+                <small
+                    >${[difference.state === "changed" && fields.join(", "), blocked].filter(Boolean).join(" · ")}</small
+                >
                 ${secretBadge(difference)}${state}
                 <button
                     class="ghost small"
@@ -70,36 +71,39 @@ class DifferenceRow extends Component {
                     ${icon(open ? "down" : "right")}Diff
                 </button>
             </div>
-            ${open ? loaded(this.#contents, ([before, after]) => this.#diff(before, after)) : nothing}`;
+            ${open ? loaded(this.#contents, ([was, is]) => this.#diff(was, is)) : nothing}`;
     }
 
     /**
-     * @param {import("../entry.js").Content} before
-     * @param {import("../entry.js").Content} after
+     * @param {import("../entry.js").Content} was
+     * @param {import("../entry.js").Content} is
      */
-    #diff(before, after) {
-        const { source, target, schema } = this.difference;
-        if (this.sides.directory && source?.secret)
-            return html`<p class="muted">The manifest marks this file as secret, so it is not shown.</p>`;
-        const label = source
-            ? `Changes to the content in ${this.sides.to}`
-            : `A promotion deletes this from ${this.sides.to}`;
+    #diff(was, is) {
+        const { state, secret, item } = this.difference;
+        const { directory, to } = this.sides;
+        const removed = state === "removed";
+        if (directory && secret && !removed) return html`<p class="muted">This file is secret, so it is not shown.</p>`;
+        const label = removed ? `A promotion deletes this from ${to}` : `Changes to the content in ${to}`;
         // A new entry also brings its description and labels.
-        const empty = { ...ABSENT, format: after.format, secret: after.secret };
-        return contentDiff(label, target ? before : empty, after, schema || !source);
+        const empty = { ...ABSENT, format: is.format, secret: is.secret };
+        return contentDiff(label, state === "added" ? empty : was, is, item.schema || removed);
     }
 }
 
-/**
- * @param {string} namespace
- * @param {import("./listing.js").Item | undefined} item
- * @param {AbortSignal} signal
- * @returns {Promise<import("../entry.js").Content>}
- */
-async function contentOf(namespace, item, signal) {
-    if (!item) return ABSENT;
-    if (item.content === undefined) return loadVersion(namespace, item.key, item.version, signal);
-    return { ...item, text: toText(item.content) ?? "" };
-}
+/** @type {(sides: Sides, difference: Difference, signal: AbortSignal) => Promise<import("../entry.js").Content>} */
+const before = async ({ to }, { path, key, item }, signal) => {
+    if (!item.schema) return loadVersion(to, key, item.expected, signal);
+    const schemas = await readSchemas(to, [key.group], signal);
+    return { ...ABSENT, text: toText(schemas.get(path)?.schema ?? "") ?? "" };
+};
+
+/** @type {typeof before} */
+const after = async ({ from }, { key, state, content = "", version, item: { draft } }, signal) => {
+    if (version) return loadVersion(from, key, version, signal);
+    const text = toText(content) ?? "";
+    if (!draft || state === "removed") return { ...ABSENT, text };
+    const { type, guessed_type, description, labels } = draft;
+    return { text, format: formatOf({ type, text_type: guessed_type }), description, labels };
+};
 
 customElements.define("store-config-difference", DifferenceRow);
