@@ -42,11 +42,16 @@ class ExamplesIT {
         run("docs/guides/payment-example.md", List.of(PeerProcess.program("envoy"), "redis-server", "node"), () -> {});
     }
 
-    /** Three nodes, a real nginx and a Spring application. */
+    /** Three nodes, a real nginx, and services in Spring, Python and Go. */
     @Test
-    void theProductionExampleFailsNoRequestAndLeavesItsPasswordsInNoLog() throws IOException {
-        run("docs/guides/production-example.md", List.of("nginx", "java"), () -> {
-            try (Stream<Path> files = Files.walk(directory.resolve("cluster"))) {
+    void theProductionExampleFailsNoRequestAndLeavesItsPasswordsInNoLog() throws IOException, InterruptedException {
+        String python = prepare("clients/python/environment", "newest");
+        String payouts = directory.resolve("payouts").toString();
+        prepare("go", "build", "-C", "clients/go", "-o", payouts, "./examples/payouts");
+        run("docs/guides/production-example.md", List.of("nginx", "java", python, payouts), () -> {
+            Stream<Path> logs =
+                    Stream.of("render", "shop", "refunds", "payouts").map(name -> directory.resolve(name + ".log"));
+            try (Stream<Path> files = Stream.concat(logs, Files.walk(directory.resolve("cluster")))) {
                 assertThat(files.filter(Files::isRegularFile))
                         .anyMatch(file -> holds(file, "proxy_pass"))
                         .noneMatch(file -> holds(file, "first-password") || holds(file, "second-password"));
@@ -54,6 +59,17 @@ class ExamplesIT {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    /** Runs a command in the checkout, and returns its output. */
+    private static String prepare(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command)
+                .directory(MarkdownTable.root().toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(String.join(" ", command)).isZero();
+        return output.strip();
     }
 
     private static boolean holds(Path file, String text) {
@@ -83,6 +99,11 @@ class ExamplesIT {
                         "EXAMPLE",
                         MarkdownTable.root()
                                 .resolve("docs/examples/payments")
+                                .toAbsolutePath()
+                                .toString(),
+                        "PYTHONPATH",
+                        MarkdownTable.root()
+                                .resolve("clients/python/src")
                                 .toAbsolutePath()
                                 .toString(),
                         "no_proxy",
