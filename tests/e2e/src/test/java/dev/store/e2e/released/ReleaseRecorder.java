@@ -48,6 +48,7 @@ class ReleaseRecorder {
             OwnedLeases.record(release, Release.inProcess(directory, node), node);
             ProductionRecords.record(release, Release.inProcess(directory, node));
             CleanupRecords.record(release, Release.inProcess(directory, node));
+            PlanRecords.record(release, Release.inProcess(directory, node), directory);
             new ZooKeeperRecords(release, node).record();
             try (ImportRecords imports = new ImportRecords(release, node)) {
                 imports.record(Release.inProcess(directory, node));

@@ -85,6 +85,7 @@ class ReleasedIT {
         assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);
         ProductionRecords.check(release, store);
         CleanupRecords.check(release, store);
+        PlanRecords.check(release, store);
     }
 
     @ParameterizedTest
