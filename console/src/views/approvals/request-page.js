@@ -161,8 +161,9 @@ class RequestPage extends View {
                     ${field("Comment (optional)", html`<input name="comment" autocomplete="off" />`)}`,
             submit: async (values) => {
                 const decision = { namespace: this.namespace, id: request.id, comment: String(values.get("comment")) };
-                const closed = (await call(approve ? "review/approve" : "review/reject", decision)).request;
-                toast(`${closed ? stateName(closed) : "Closed"} request ${request.id}.`);
+                const response = await call(approve ? "review/approve" : "review/reject", decision);
+                const state = response.request ? stateName(response.request) : "Closed";
+                toast([`${state} request ${request.id}.`, ...(response.warnings ?? [])].join(" "));
             },
         });
         this.#shown.refresh();

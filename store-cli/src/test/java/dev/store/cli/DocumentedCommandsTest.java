@@ -50,8 +50,8 @@ class DocumentedCommandsTest {
     /** Returns the error in the words after {@code store}, or an empty string if they are valid. */
     private String problem(String words) {
         CommandLine command = root;
-        // The words after --, and those in quotes, belong to a child command.
-        for (String word : words.replaceAll(" -- .*| '[^']*'", "").split("\\s+", -1)) {
+        // The words after -- or a pipe, and those in quotes, belong to another command.
+        for (String word : words.replaceAll(" -- .*| \\| jq .*| '[^']*'", "").split("\\s+", -1)) {
             CommandLine sub = command.getSubcommands().get(word);
             if (sub != null) {
                 command = sub;

@@ -34,6 +34,8 @@ import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigPurgeResponse;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
+import dev.store.api.v1.ConfigReferencesRequest;
+import dev.store.api.v1.ConfigReferencesResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigRotateKeyRequest;
 import dev.store.api.v1.ConfigRotateKeyResponse;
@@ -61,6 +63,10 @@ public final class ConfigMethods {
 
     public static Method<ConfigApplyRequest, ConfigApplyResponse> apply() {
         return write("Apply", ConfigApplyResponse.parser());
+    }
+
+    public static Method<ConfigReferencesRequest, ConfigReferencesResponse> references() {
+        return read("References", ConfigReferencesResponse.parser());
     }
 
     public static Method<ConfigRotateKeyRequest, ConfigRotateKeyResponse> rotateKey() {

@@ -46,6 +46,7 @@ abstract class ConfigApprovalDecision extends CallCommand {
                         .setId(ShortNumbers.request(client, namespace(), id))
                         .setComment(comment)
                         .build());
+        ContentWarnings.fromServer(context, response.getWarningsList());
         ChangeRequest request = response.getRequest();
         long revision = response.getHeader().getRevision();
         if (json()) {

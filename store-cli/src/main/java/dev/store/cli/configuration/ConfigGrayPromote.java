@@ -11,6 +11,7 @@ import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "promote",
         header = "Promote the canary version to all instances.",
         description = {
-            "With --wait, the command first waits until all selected instances run the canary version."
+            "With --wait, the command first waits until all selected instances run the canary version, and keep"
+                    + " running it for the --soak time."
                     + " If they do not, if there is none, or if one has rejected it, nothing"
                     + " is promoted and the exit code is 3.",
             "After promoting, it waits until all subscribers run the version. If they do not, the exit" + " code is 1.",
@@ -30,6 +32,9 @@ import picocli.CommandLine.Parameters;
                     + " other members."
         })
 final class ConfigGrayPromote extends ConfigGrayChange {
+    /** A program that fails while it starts may already have acknowledged the version. */
+    private static final long DEFAULT_SOAK_MILLIS = 10_000;
+
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
 
@@ -41,6 +46,14 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     @Nullable
     String wait;
 
+    @Option(
+            names = "--soak",
+            paramLabel = "TIME",
+            order = 2,
+            description = "How long the instances must keep running the version. Default: half of --wait, at most 10s.")
+    @Nullable
+    String soak;
+
     @Mixin
     final ReviewOptions review = new ReviewOptions();
 
@@ -51,9 +64,14 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     @Override
     protected int run(BlockingClient client) throws IOException {
         long millis = wait == null ? 0 : Durations.parseMillis("--wait", wait);
+        if (soak != null && wait == null) {
+            throw new IllegalArgumentException("--soak without --wait (expected: both)");
+        }
+        long soakNanos = TimeUnit.MILLISECONDS.toNanos(
+                soak == null ? Math.min(DEFAULT_SOAK_MILLIS, millis / 2) : Durations.parseMillis("--soak", soak));
         long deadline = System.nanoTime() + millis * 1_000_000;
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
-        String late = wait != null ? rolloutStatus.await(deadline, true) : "";
+        String late = wait != null ? rolloutStatus.await(deadline, true, soakNanos) : "";
         if (!late.isEmpty()) {
             throw new LocalFailure(
                     ErrorCode.DEADLINE_EXCEEDED.name(),
@@ -71,7 +89,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                 keep -> client.unary(ConfigMethods.promoteGray(), request(tested, keep)),
                 ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
-        late = millis > 0 ? rolloutStatus.await(deadline, false) : "";
+        late = millis > 0 ? rolloutStatus.await(deadline + soakNanos, false) : "";
         if (late.isEmpty()) {
             return code;
         }

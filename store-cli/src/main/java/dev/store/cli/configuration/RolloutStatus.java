@@ -75,6 +75,13 @@ final class RolloutStatus {
      * the lagging subscribers and unresponsive members. A canary version also needs a subscriber, and no recorded rejection.
      */
     String await(long deadline, boolean canaryOnly) {
+        return await(deadline, canaryOnly, 0);
+    }
+
+    /** @param soakNanos how long the subscribers must then keep running one canary version, even beyond the deadline */
+    String await(long deadline, boolean canaryOnly, long soakNanos) {
+        long soaking = 0;
+        long runningSince = 0;
         long allResponded = System.nanoTime();
         long grace = Math.min((deadline - allResponded) / 2, UNRESPONSIVE_GRACE_MILLIS * 1_000_000);
         while (true) {
@@ -92,12 +99,17 @@ final class RolloutStatus {
             if (response.getSilentMembersCount() == 0) {
                 allResponded = fetch;
             }
-            if (!untested
+            boolean running = !untested
                     && behind.isEmpty()
-                    && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace)) {
+                    && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace);
+            if (!running || soaking != response.getGrayVersion()) {
+                soaking = running ? response.getGrayVersion() : 0;
+                runningSince = fetch;
+            }
+            if (running && (soaking == 0 || fetch - runningSince >= soakNanos)) {
                 return "";
             }
-            if (fetch - deadline >= 0) {
+            if (!running && fetch - deadline >= 0) {
                 return (untested ? "no subscriber runs version " + response.getGrayVersion() : "behind: " + behind)
                         + ", unresponsive members: " + response.getSilentMembersList()
                         + " (expected: all subscribers run their target version before the timeout)"

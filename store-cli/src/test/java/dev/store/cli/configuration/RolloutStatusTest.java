@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests how {@code gray promote --wait} treats a member that does not report its subscribers. */
+/** Tests how {@code gray promote --wait} treats a member that does not report its subscribers, and a late failure. */
 @Timeout(60)
 class RolloutStatusTest {
     /** Promotes while a member misses the first queries, and returns the number of queries before the promotion. */
@@ -43,6 +44,32 @@ class RolloutStatusTest {
     @Test
     void aPromotionWaitsForAMemberThatRespondsLate() throws IOException {
         assertThat(queriesBeforePromotion(1, "1m")).isEqualTo(2);
+    }
+
+    @Test
+    void aCanaryThatIsRejectedSoonAfterItsAcknowledgementIsNotPromoted() throws IOException {
+        AtomicInteger queries = new AtomicInteger();
+        ConfigReceiptsResponse running = ConfigReceiptsResponse.newBuilder()
+                .setGrayVersion(2)
+                .addReceipts(ConfigReceipt.newBuilder().setMeantVersion(2).setRunningVersion(2))
+                .build();
+        try (ScriptedMember member = ScriptedMember.start(
+                ScriptedMember.unary(
+                        ConfigGrpc.getReceiptsMethod(),
+                        request -> queries.incrementAndGet() == 2
+                                ? running.toBuilder().addRejectedBy("i-1").build()
+                                : running),
+                ScriptedMember.unary(
+                        ConfigGrpc.getPromoteGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()))) {
+            CommandRun rejected = CommandRun.against(member.endpoint())
+                    .run("config", "gray", "promote", "pay/app.yaml", "--wait", "1m", "--timeout", "30s");
+            CommandRun soaked = CommandRun.against(member.endpoint())
+                    .run("config", "gray", "promote", "pay/app.yaml", "--wait=0s", "--soak=1ms", "--timeout=30s");
+
+            assertThat(rejected.err()).contains("nothing was promoted; version 2 was rejected by i-1");
+            assertThat(soaked.exitCode()).as(soaked.err()).isEqualTo(ExitCode.OK);
+            assertThat(queries).hasValue(4);
+        }
     }
 
     @Test

@@ -319,7 +319,7 @@ class AnyProgramIT {
                 "--entry,app/main,--restart,--min-uptime,0s,--,sh,-c,echo $DB_PASSWORD >>log; until [ -e crash ]; do sleep 0.1; done; exit 9");
         awaitFile("log", "one\n");
         startCanary("app/db", "password: two");
-        assertThat(store.shell("bin/store config gray promote app/db --wait 1m").exitCode())
+        assertThat(store.shell("bin/store config gray promote app/db --wait 1m --soak 1s").exitCode())
                 .isZero();
         awaitFile("log", "one\ntwo\n");
 
@@ -340,7 +340,7 @@ class AnyProgramIT {
         startCanary("app/main", settings("promoted"));
         Process exec = start(
                 "exec", "--entry,app/main,--cache-dir,cache,--,sh,-c,until [ -e crash ]; do sleep 0.1; done; exit 9");
-        assertThat(store.shell("bin/store config gray promote app/main --wait 2m")
+        assertThat(store.shell("bin/store config gray promote app/main --wait 2m --soak 0s")
                         .exitCode())
                 .isZero();
 

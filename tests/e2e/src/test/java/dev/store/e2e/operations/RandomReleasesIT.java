@@ -182,14 +182,24 @@ class RandomReleasesIT {
     }
 
     private StoreCommand.Result runAndKill(InProcessCommand store, String line) {
-        Node leader = cluster.leader();
+        Node leader = awaitLeader();
         CompletableFuture<StoreCommand.Result> running = CompletableFuture.supplyAsync(() -> store.run(line));
         Await.sleep(Duration.ofMillis(random.nextInt(120)));
         leader.kill();
         StoreCommand.Result result = running.join();
         leader.start();
-        cluster.awaitReady(Await.TIMEOUT);
+        var unused = awaitLeader();
         return result;
+    }
+
+    /** Waits until all members name the same leader. The harness has no token, so it cannot ask them itself. */
+    private Node awaitLeader() {
+        return Await.value(Duration.ofMinutes(2), "a leader of all three members", () -> {
+            String status = as("admin").run("status -o json").output();
+            return cluster.nodes().stream()
+                    .filter(node -> status.split("\"leader\":\"" + node.name() + "\"", -1).length > 3)
+                    .findFirst();
+        });
     }
 
     private String command(String kind, String namespace) throws IOException {

@@ -114,12 +114,12 @@ final class Planner {
                 .setForce(options.getForce())
                 .setAllowUnresolved(options.getAllowUnresolved())
                 .build();
-        Release release = mayWrite(all) ? new Release(context, caller, all) : null;
+        Release release = mayWrite(all) ? new Release(context, caller, all, false) : null;
         if (release != null) {
             release.prepare().join();
         }
         try (KeyspaceView view = open(revision)) {
-            ReferenceCheck references = context.references().check(caller, view);
+            ReferenceCheck references = context.references().check(caller, view).ofOwnDrafts();
             Map<EntryName, ConfigEntry> proposed = release == null ? Map.of() : release.validate(view, references);
             Predicate<EntryName> ruled = options.getRequest() || options.getOverride()
                     ? name -> options.getRequest()

@@ -15,6 +15,7 @@ import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ReferenceIndex;
 import io.grpc.Context;
@@ -90,7 +91,9 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
     private List<String> check(Map<EntryName, ConfigVersionRecord> versions, KeyspaceView view) {
         Map<EntryName, ConfigEntry> proposed = new HashMap<>();
         versions.forEach((name, version) -> proposed.put(name, entry(name, version)));
-        return context.references().check(caller, view).warnings(proposed);
+        ReferenceCheck check = context.references().check(caller, view);
+        boolean own = versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH);
+        return (own ? check.ofOwnDrafts() : check).warnings(proposed);
     }
 
     private static boolean mayRefer(ConfigVersionRecord version) {

@@ -109,12 +109,17 @@ public final class ConfigWrites {
     }
 
     public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request) {
+        return apply(caller, request, false);
+    }
+
+    /** @param approved whether the caller approves another principal's request */
+    public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request, boolean approved) {
         int changes = request.getDraftsCount() + request.getDeletionsCount() + request.getSchemasCount();
         if (changes > Limits.CONFIG_STEP_CHANGES) {
             throw ConfigRequests.tooLarge("changes", String.valueOf(changes), Limits.CONFIG_STEP_CHANGES);
         }
         ConfigRequests.between("changes", changes, 1, Limits.CONFIG_STEP_CHANGES);
-        return new Release(context, caller, request);
+        return new Release(context, caller, request, approved);
     }
 
     public Change<ConfigPurgeResponse> purge(Caller caller, ConfigPurgeRequest request) {

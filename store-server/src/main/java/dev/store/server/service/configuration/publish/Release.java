@@ -58,6 +58,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     private final ConfigContext context;
     private final Caller caller;
     private final ConfigApplyRequest request;
+    private final boolean approved;
     private final List<EntryName> published;
     private final List<EntryName> deleted;
     private final Set<EntryName> entries = new HashSet<>();
@@ -69,7 +70,9 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     /** The references that the latest attempt breaks. */
     private volatile List<String> broken = List.of();
 
-    public Release(ConfigContext context, Caller caller, ConfigApplyRequest request) {
+    /** @param approved whether the caller approves another principal's request */
+    public Release(ConfigContext context, Caller caller, ConfigApplyRequest request, boolean approved) {
+        this.approved = approved;
         this.context = context;
         this.caller = caller;
         this.request = request;
@@ -166,7 +169,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         if (written.changed.isEmpty() && schemas.isEmpty()) {
             return Plan.unchanged(response(indexed, publication.unchangedOutcomes()));
         }
-        ReferenceCheck references = context.references().check(caller, view);
+        ReferenceCheck references = context.references().check(caller, view).ofOwnDrafts();
         checkReferences(references, written.changed);
         references.guard(written.command);
         if (written.changed.keySet().stream().anyMatch(name -> !isNew(name))) {
@@ -206,7 +209,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     }
 
     private void checkReferences(ReferenceCheck references, Map<EntryName, ConfigEntry> proposed) {
-        List<BrokenReference> all = references.broken(proposed);
+        List<BrokenReference> all = approved ? references.brokenForAnyReader(proposed) : references.broken(proposed);
         List<String> refused = all.stream()
                 .filter(one -> one.certain() && !(request.getAllowUnresolved() && isNew(one.entry())))
                 .map(BrokenReference::message)
@@ -217,7 +220,9 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                     "the change would break references: " + String.join("; ", shortened(refused, NAMED_REFERENCES))
                             + "; provide the missing values first, or force the change (--force)");
         }
-        broken = shortened(all.stream().map(BrokenReference::message).toList(), MAX_WARNINGS / 4);
+        List<String> unchecked = approved ? List.of() : references.unchecked(proposed);
+        broken = shortened(
+                Stream.concat(all.stream().map(BrokenReference::message), unchecked.stream()).toList(), MAX_WARNINGS / 4);
     }
 
     private boolean isNew(EntryName name) {

@@ -5,6 +5,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.spring.SpringNames;
 import dev.store.server.service.configuration.reference.Resolution.Failure;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,10 +47,18 @@ public final class ReferenceCheck {
     private final PermissionSet permissions;
     private final Map<EntryName, Boolean> storedGroups = new HashMap<>();
 
-    ReferenceCheck(ReferenceGraph graph, PermissionSet permissions) {
+    private final boolean ownDrafts;
+
+    ReferenceCheck(ReferenceGraph graph, PermissionSet permissions, boolean ownDrafts) {
+        this.ownDrafts = ownDrafts;
         this.graph = graph;
         this.stored = graph.stored();
         this.permissions = permissions;
+    }
+
+    /** The same check for proposed content that the caller has supplied, so that its secrets need no hiding. */
+    public ReferenceCheck ofOwnDrafts() {
+        return new ReferenceCheck(graph, permissions, true);
     }
 
     /**
@@ -75,17 +85,92 @@ public final class ReferenceCheck {
                         .ifPresent(broken::add);
             }
         });
-        for (EntryName user : graph.users(proposed.keySet())) {
+        Set<EntryName> users = graph.users(proposed.keySet());
+        proposed.keySet().stream().findAny().ifPresent(any -> users.addAll(graph.withComputedImports(any.namespace())));
+        for (EntryName user : users) {
             if (!proposed.containsKey(user)) {
                 brokenUser(user, false, proposed)
                         .or(() -> brokenUser(user, true, proposed))
                         .ifPresent(broken::add);
             }
         }
+        groups.stream().sorted().forEach(group -> hiddenByLabel(group, proposed).ifPresent(broken::add));
         return broken;
     }
 
-    /** The messages of {@link #broken}, shortened for a response. */
+    /** The Spring labels {@code main} and {@code master} serve the default group only while their own group has no entries. */
+    private Optional<BrokenReference> hiddenByLabel(EntryName group, Map<EntryName, ConfigEntry> proposed) {
+        if (!SpringNames.DEFAULT_LABELS.contains(group.group()) || stored.hasEntries(group)) {
+            return Optional.empty();
+        }
+        return stored.firstEntry(
+                        new EntryName(group.namespace(), SpringNames.DEFAULT_GROUP, ""),
+                        name -> mayRead(name)
+                                && !proposed.containsKey(new EntryName(group.namespace(), group.group(), name.name()))
+                                && !proposed.getOrDefault(name, ConfigEntry.getDefaultInstance()).getDeleted())
+                .map(name -> new BrokenReference(
+                        name,
+                        "Spring clients with the label " + group.group() + " no longer get " + name
+                                + ", because that label then means the group " + group.group(),
+                        true));
+    }
+
+    /**
+     * Like {@link #broken}, but also follows the references that the caller may not see, and names no cause for these. Only an
+     * approval may use it. Anywhere else, a writer alone could find out which entries and keys exist by guessing.
+     */
+    public List<BrokenReference> brokenForAnyReader(Map<EntryName, ConfigEntry> proposed) {
+        Map<EntryName, BrokenReference> all = new TreeMap<>();
+        for (BrokenReference unseen : new ReferenceCheck(graph, PermissionSet.ALL, true).broken(proposed)) {
+            String subject = mayRead(unseen.entry()) ? unseen.entry().toString() : UNREADABLE;
+            all.put(
+                    unseen.entry(),
+                    new BrokenReference(
+                            unseen.entry(),
+                            subject + UNRESOLVED + ", because of an entry that you may not read or reveal",
+                            unseen.certain()));
+        }
+        broken(proposed).forEach(seen -> all.merge(seen.entry(), seen, (unseen, own) -> own.certain() ? own : unseen));
+        return List.copyOf(all.values());
+    }
+
+    /** One warning for each proposed entry with a new reference that this caller's check must skip. */
+    public List<String> unchecked(Map<EntryName, ConfigEntry> proposed) {
+        List<String> warnings = new ArrayList<>();
+        new TreeMap<>(proposed).forEach((name, next) -> {
+            Set<String> added = next.getDeleted() ? Set.of() : unreadableReferences(stored.proposed(name, next));
+            // Comparing would tell the caller what the stored version contains.
+            boolean comparable = !added.isEmpty() && mayRead(name) && !next.getSecret();
+            Content before = comparable ? version(name, false) : null;
+            if (before != null && !before.entry().getSecret()) {
+                added.removeAll(unreadableReferences(before));
+            }
+            if (!added.isEmpty() && warnings.size() < MAX_WARNINGS) {
+                warnings.add(name + " may not resolve: a new reference was not checked, because you may not read its"
+                        + " target; ask for the action read on it");
+            }
+        });
+        return warnings;
+    }
+
+    private Set<String> unreadableReferences(Content content) {
+        Set<String> written = new HashSet<>();
+        if (content.references().stream().allMatch(reference -> reference.isPattern() || mayRead(reference.target()))) {
+            return written;
+        }
+        content.references().stream()
+                .filter(reference -> reference.kind() == Reference.Kind.IMPORT && !mayRead(reference.target()))
+                .forEach(reference -> written.add(reference.target().toString()));
+        ReferenceScanner.placeholders(content.name().namespace(), content.entry().getContent().toStringUtf8())
+                .forEach((placeholder, target) -> {
+                    if (!mayRead(target)) {
+                        written.add(placeholder);
+                    }
+                });
+        return written;
+    }
+
+    /** The messages of {@link #broken} and {@link #unchecked}, shortened for a response. */
     public List<String> warnings(Map<EntryName, ConfigEntry> proposed) {
         List<BrokenReference> broken = broken(proposed);
         List<BrokenReference> named = broken.stream()
@@ -102,6 +187,7 @@ public final class ReferenceCheck {
         if (hidden > 0) {
             warnings.add((hidden == 1 ? UNREADABLE : hidden + " entries that you may not read") + UNRESOLVED);
         }
+        warnings.addAll(unchecked(proposed));
         return warnings;
     }
 
@@ -199,7 +285,7 @@ public final class ReferenceCheck {
 
     private List<Failure> failures(
             @Nullable Content content, Function<EntryName, @Nullable ConfigEntry> proposed, boolean canaries) {
-        return content == null ? List.of() : Resolution.failures(content, stored, permissions, proposed, canaries);
+        return content == null ? List.of() : Resolution.failures(content, stored, permissions, proposed, canaries, ownDrafts);
     }
 
     private BrokenReference describe(EntryName name, String subject, Failure failure, Set<EntryName> proposedGroups) {

@@ -116,6 +116,16 @@ public final class ReferenceGraph {
                 : targets.contains(reference.target());
     }
 
+    /** The entries with an import that can reach any entry of their namespace. */
+    Set<EntryName> withComputedImports(String namespace) {
+        Set<EntryName> found = new TreeSet<>();
+        List<EntryName> unscanned = index().candidates(namespace, List.of(new EntryName(namespace, Reference.ANY, "")), found);
+        found.addAll(unscanned);
+        found.removeIf(user -> knownReferences(user).stream()
+                .noneMatch(reference -> reference.kind() == Reference.Kind.COMPUTED_IMPORT));
+        return found;
+    }
+
     /** The entries that refer to one of some entries, transitively. */
     Set<EntryName> users(Collection<EntryName> targets) {
         Set<EntryName> users = new TreeSet<>();

@@ -15,6 +15,7 @@ import dev.store.server.service.configuration.state.Reference;
 import dev.store.server.service.configuration.state.Reference.Kind;
 import dev.store.server.service.configuration.state.ReferenceIndex;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the references in the content of one entry. */
 final class ReferenceScanner {
@@ -37,8 +39,13 @@ final class ReferenceScanner {
     /** The start of a location outside Store, such as {@code file:}. */
     private static final Pattern FOREIGN = Pattern.compile("(?!store:)[\\w.+-]*+[:/]");
 
+    private static final Pattern PROPERTY = Pattern.compile("\\$\\{([^${}:/]++)(?::[^${}]*+)?}");
+
     private final EntryName name;
     private final Set<Reference> found = new LinkedHashSet<>();
+
+    /** The entry's own properties, if the placeholders of Spring in its imports are replaced; otherwise null. */
+    private @Nullable Map<String, String> properties;
 
     private ReferenceScanner(EntryName name) {
         this.name = name;
@@ -59,6 +66,15 @@ final class ReferenceScanner {
         if (MAY_IMPORT.matcher(text).find()) {
             scanner.addImports(content, text.startsWith("\uFEFF") ? text.substring(1) : text);
         }
+        return List.copyOf(scanner.found);
+    }
+
+    /** The imports of resolved content, with Spring's placeholders replaced as far as the content itself has their values. */
+    static List<Reference> computedImports(Content resolved) {
+        ReferenceScanner scanner = new ReferenceScanner(resolved.name());
+        scanner.properties = new HashMap<>();
+        String text = resolved.entry().getContent().toStringUtf8();
+        scanner.addImports(resolved, text.startsWith("\uFEFF") ? text.substring(1) : text);
         return List.copyOf(scanner.found);
     }
 
@@ -112,7 +128,22 @@ final class ReferenceScanner {
             // Spring cannot read the entry, so it imports nothing.
             return;
         }
+        Map<String, String> own = properties;
+        if (own != null) {
+            documents.forEach(document -> document.forEach((key, value) -> own.putIfAbsent(key, value.text())));
+        }
         documents.forEach(document -> document.forEach(this::addImports));
+    }
+
+    private String replaced(String location) {
+        Map<String, String> own = properties;
+        return own == null
+                ? location
+                : PROPERTY.matcher(location).replaceAll(placeholder -> {
+                    String value = own.get(placeholder.group(1));
+                    boolean usable = value != null && value.length() <= 2 * Limits.CONFIG_NAME_CHARACTERS;
+                    return Matcher.quoteReplacement(usable ? value : placeholder.group());
+                });
     }
 
     private void addImports(String property, Property value) {
@@ -120,7 +151,7 @@ final class ReferenceScanner {
         boolean joined = uniform.equals(SpringNames.IMPORT);
         if (joined || uniform.startsWith(SpringNames.IMPORT + "[")) {
             for (String item : joined ? value.text().split(",", -1) : new String[] {value.text()}) {
-                ImportLocation.parseList(joined ? item.trim() : item, name.group())
+                ImportLocation.parseList(replaced(joined ? item.trim() : item), name.group())
                         .forEach(this::addImport);
             }
         }

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.reference;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -46,9 +47,11 @@ final class Resolution {
     private final Function<EntryName, @Nullable ConfigEntry> proposed;
     private final Set<EntryName> imported = new HashSet<>();
     private final boolean preferCanaries;
+    private final boolean ownDrafts;
 
     private Resolution(
-            StoredContents stored, PermissionSet permissions, Function<EntryName, @Nullable ConfigEntry> proposed, boolean preferCanaries) {
+            StoredContents stored, PermissionSet permissions, Function<EntryName, @Nullable ConfigEntry> proposed, boolean preferCanaries, boolean ownDrafts) {
+        this.ownDrafts = ownDrafts;
         this.preferCanaries = preferCanaries;
         this.stored = stored;
         this.permissions = permissions;
@@ -61,11 +64,12 @@ final class Resolution {
             StoredContents stored,
             PermissionSet permissions,
             Function<EntryName, @Nullable ConfigEntry> proposed,
-            boolean canaries) {
+            boolean canaries,
+            boolean ownDrafts) {
         if (content.references().isEmpty()) {
             return List.of();
         }
-        return new Resolution(stored, permissions, proposed, canaries).failures(content);
+        return new Resolution(stored, permissions, proposed, canaries, ownDrafts).failures(content);
     }
 
     private List<Failure> failures(Content content) {
@@ -82,6 +86,11 @@ final class Resolution {
                 }
             }
         }
+        if (failures.isEmpty() && hasBrokenComputedImport(content)) {
+            // The name may come from a secret.
+            String reason = SpringNames.IMPORT + ": a location with a placeholder (expected: one that names a usable entry)";
+            failures.add(new Failure(SpringNames.IMPORT, reason, null, true));
+        }
         if (content.entry().getSecret()) {
             failures.replaceAll(failure -> new Failure(
                     failure.reference,
@@ -90,6 +99,24 @@ final class Resolution {
                     failure.certain));
         }
         return failures;
+    }
+
+    private boolean hasBrokenComputedImport(Content content) {
+        if (content.references().stream().noneMatch(reference -> reference.target().name().equals(Reference.ANY))) {
+            return false;
+        }
+        String resolved;
+        try {
+            resolved = resolve(content.name(), ConfigTypes.of(content.entry()), content.entry().getContent().toStringUtf8());
+        } catch (StoreException e) {
+            var unused = isUnresolved(e) ? e : unknown(e);
+            return false;
+        }
+        ConfigEntry entry = content.entry().toBuilder().setContent(ByteString.copyFromUtf8(resolved)).build();
+        return ReferenceScanner.computedImports(new Content(content.name(), entry)).stream()
+                .filter(reference -> reference.kind() == Reference.Kind.IMPORT)
+                .filter(reference -> !content.references().contains(reference) && !imported.contains(reference.target()))
+                .anyMatch(reference -> importFailure(reference) != null);
     }
 
     private List<Failure> placeholderFailures(Content content) {
@@ -129,18 +156,22 @@ final class Resolution {
     /** Returns null if the text resolves. */
     private @Nullable StoreException failure(EntryName name, ConfigType type, String text) {
         try {
-            var unused = new PlaceholderResolver(
-                            name.namespace(),
-                            target -> {
-                                Content found = value(target);
-                                return found == null ? null : found.entry();
-                            },
-                            target -> Objects.requireNonNull(value(target)).tree())
-                    .resolve(name, type, text);
+            var unused = resolve(name, type, text);
             return null;
         } catch (StoreException e) {
             return isUnresolved(e) ? e : unknown(e);
         }
+    }
+
+    private String resolve(EntryName name, ConfigType type, String text) {
+        return new PlaceholderResolver(
+                        name.namespace(),
+                        target -> {
+                            Content found = value(target);
+                            return found == null ? null : found.entry();
+                        },
+                        target -> Objects.requireNonNull(value(target)).tree())
+                .resolve(name, type, text);
     }
 
     private @Nullable String importFailure(Reference reference) {
@@ -180,7 +211,8 @@ final class Resolution {
     }
 
     private boolean isHidden(Content content) {
-        return content.entry().getSecret() && !permissions.allows(Secrets.permission(content.name()));
+        boolean own = ownDrafts && proposed.apply(content.name()) != null;
+        return content.entry().getSecret() && !own && !permissions.allows(Secrets.permission(content.name()));
     }
 
     private @Nullable Content find(EntryName name) {

@@ -8,9 +8,12 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.StoredHead;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,12 +83,19 @@ final class StoredContents {
 
     /** Whether a group has an entry with a newest version. */
     boolean hasEntries(EntryName group) {
-        boolean[] found = {false};
+        return firstEntry(group, name -> true).isPresent();
+    }
+
+    /** The first entry of a group that has a newest version and passes a test. */
+    Optional<EntryName> firstEntry(EntryName group, Predicate<EntryName> test) {
+        List<EntryName> found = new ArrayList<>();
         reader.entries(group.namespace(), group.group(), null, (name, head) -> {
-            found[0] = !head.getDeleted() && head.getNewestVersion() != 0;
-            return !found[0];
+            if (!head.getDeleted() && head.getNewestVersion() != 0 && test.test(name)) {
+                found.add(name);
+            }
+            return found.isEmpty();
         });
-        return found[0];
+        return found.stream().findFirst();
     }
 
     /** Runs reads that only fill the index, and that {@link #guard} therefore leaves out. */

@@ -38,7 +38,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     private volatile @Nullable Attempt attempt;
 
     private record Attempt(
-            StoredRequest request, Map<ByteString, Long> baseRows, RequestedWrite requested, Change<?> write) {}
+            StoredRequest request, Map<ByteString, Long> baseRows, RequestedWrite requested, Change<?> write, List<String> broken) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
         this.context = context;
@@ -63,7 +63,12 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         StoredRequest request = context.reviewers().find(view, caller, decision.getId());
         context.reviewers().requireApprovable(view, caller, request);
         RequestedWrite requested = context.contents().read(view, request);
-        return new Attempt(request, request.baseRows(view), requested, requested.prepare(context.writes(), caller));
+        // A step of a plan checks its references by itself.
+        List<String> broken = requested.change().hasApply()
+                ? List.of()
+                : new ReferenceWarnings(context.config(), caller, view).brokenByApproval(requested);
+        return new Attempt(
+                request, request.baseRows(view), requested, requested.prepare(context.writes(), caller, true), broken);
     }
 
     @Override
@@ -88,13 +93,15 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         StoredRequest closed = StoredRequest.lastReadBy(caller.namespace(), result);
         CommandResult.Builder ofWrite = result.toBuilder();
         ofWrite.getTxnBuilder().removeResults(result.getTxn().getResultsCount() - 1);
+        ReviewDecisionResponse.Builder response = ReviewDecisionResponse.newBuilder();
         Attempt made = attempt;
         if (made != null) {
+            response.addAllWarnings(made.requested().change().hasApply() ? made.write().warnings() : made.broken());
             audit(made.requested(), result.getRevision());
             // The write logs the protection that it has removed.
             made.write().response(ofWrite.build());
         }
-        return ReviewDecisionResponse.newBuilder()
+        return response
                 .setHeader(context.header(result.getRevision()))
                 .setRequest(closed.toProto())
                 .addAllOutcomes(outcomes(closed, ofWrite.build()))

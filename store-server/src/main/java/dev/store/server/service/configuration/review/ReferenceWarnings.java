@@ -9,6 +9,7 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.service.configuration.publish.ApprovalRules;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ReferenceAudit;
+import dev.store.server.service.configuration.reference.BrokenReference;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The warnings about references that a change request or a new rule gets. They hold for one caller and one read. */
 final class ReferenceWarnings {
-    private static final int MAX_UNREVIEWED = 16;
+    private static final int MAX_LISTED = 16;
 
     private final ConfigContext context;
     private final Caller caller;
@@ -44,12 +45,21 @@ final class ReferenceWarnings {
             if (rules.covers(name)) {
                 check.references(name, proposed::get).stream()
                         .filter(reference -> !rules.covers(reference.target()))
-                        .limit(MAX_UNREVIEWED)
+                        .limit(MAX_LISTED)
                         .forEach(reference -> unreviewed.add(unreviewed(rules, name, next.getSecret(), reference)));
             }
         });
         return Stream.concat(
-                        check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_UNREVIEWED))
+                        check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_LISTED))
+                .toList();
+    }
+
+    /** The entries that the write breaks if it is approved now, also through references that the approver may not see. */
+    List<String> brokenByApproval(RequestedWrite write) {
+        return context.references().check(caller, view).brokenForAnyReader(proposed(write)).stream()
+                .map(BrokenReference::message)
+                .distinct()
+                .limit(MAX_LISTED)
                 .toList();
     }
 
@@ -83,7 +93,7 @@ final class ReferenceWarnings {
         ReferenceAudit audit = new ReferenceAudit(context, caller, view);
         return context.references().graph(view).sources(caller.namespace(), rule.getGroup()).stream()
                 .flatMap(name -> audit.unreviewed(rules, name, name.toString()))
-                .limit(MAX_UNREVIEWED)
+                .limit(MAX_LISTED)
                 .toList();
     }
 }

@@ -209,8 +209,8 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         }
     }
 
-    /** Validates the write, and prepares it on behalf of a caller. */
-    Change<?> prepare(ConfigWrites writes, Caller caller) {
+    /** Validates the write, and prepares it on behalf of its requester or its approver. */
+    Change<?> prepare(ConfigWrites writes, Caller caller, boolean approved) {
         return switch (change.getWriteCase()) {
             case PUBLISH -> writes.publish(caller, change.getPublish());
             case DELETE -> writes.delete(caller, change.getDelete());
@@ -221,7 +221,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
             case SET_SCHEMA -> writes.setSchema(caller, change.getSetSchema());
             case DELETE_SCHEMA -> writes.deleteSchema(caller, change.getDeleteSchema());
             case SET_RETENTION -> writes.setRetention(caller, change.getSetRetention());
-            case APPLY -> writes.apply(caller, change.getApply());
+            case APPLY -> writes.apply(caller, change.getApply(), approved);
             case WRITE_NOT_SET -> throw noWrite();
         };
     }

@@ -47,7 +47,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
         this.context = context;
         this.caller = caller;
         this.write = write;
-        this.trial = write.prepare(context.writes(), caller);
+        this.trial = write.prepare(context.writes(), caller, false);
         Reviewers.requireAuthenticated(caller, "submit");
     }
 

@@ -2,6 +2,7 @@ package dev.store.server.service.configuration.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import dev.store.server.core.spring.SpringNames;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.Collection;
 import java.util.HashMap;
@@ -83,6 +84,8 @@ public final class ReferenceIndex {
         EntryName first = unscanned.ceiling(new EntryName(namespace, "", ""));
         return names.stream()
                 .anyMatch(name -> (first != null && first.namespace().equals(namespace))
+                        || users.containsKey(new EntryName(namespace, Reference.ANY, ""))
+                        || SpringNames.DEFAULT_LABELS.contains(name.group())
                         || users.containsKey(name)
                         || users.containsKey(name.wholeGroup()));
     }

@@ -128,6 +128,39 @@ class BrokenReferencesTest extends ReferringNode {
     }
 
     @Test
+    void anImportBreaksWithTheTargetThatItsPlaceholderNames() {
+        publish(
+                "root",
+                yaml("regions/eu.yml", "a: 1"),
+                yaml("regions/us.yml", "a: 1"),
+                yaml("shared/names", "file: store:regions/eu.yml"),
+                yaml("spring/own.yml", "region: eu\nspring.config.import: \"store:regions/${region}.yml\""),
+                yaml("spring/named.yml", "spring.config.import: \"${shared/names:file}\""));
+
+        assertThat(config("root").delete(deletion("regions/us.yml")).getWarningsList()).isEmpty();
+        assertThat(subjects(config("root").delete(deletion("regions/eu.yml")).getWarningsList()))
+                .containsExactly("spring/named.yml", "spring/own.yml");
+    }
+
+    @Test
+    void theFirstEntryOfALabelsGroupIsToldWhatItHides() {
+        publish("root", yaml("spring/shop.yml", "limit: 100"));
+
+        assertThat(publish("root", yaml("master/shop.yml", "limit: 100"))).isEmpty();
+        assertThat(publish("root", yaml("main/notes.yaml", "a: 1")))
+                .singleElement()
+                .asString()
+                .contains("label main no longer get spring/shop.yml");
+    }
+
+    @Test
+    void aRotationWithoutRevealIsToldThatItsOwnValueDoesNotFit() {
+        publish("root", yaml(DB, "p: a").setSecret(true), yaml("pay/app", "p: '${vault/db:p}'"));
+
+        assertThat(subjects(publish("carol", yaml(DB, "p: \"a'b\\nc\"")))).containsExactly("pay/app");
+    }
+
+    @Test
     void aSecretUserIsFoundWithoutShowingItsPlaceholder() {
         publish("root", yaml(DB, "token: b"), yaml("pay/hidden", USES_TOKEN).setSecret(true));
 
@@ -146,7 +179,10 @@ class BrokenReferencesTest extends ReferringNode {
         publish("root", yaml(DB, "a: 1"), yaml("other/db", "a: 1"), yaml("pay/app", "a: ${other/db:a}"));
 
         assertThat(publish("dave", yaml("other/probe", "a: ${vault/db:no}\nb: ${vault/none:a}")))
-                .isEmpty();
+                .singleElement()
+                .asString()
+                .contains("was not checked")
+                .isEqualTo(publish("dave", yaml("other/valid", "a: ${vault/db:a}")).get(0).replace("valid", "probe"));
         assertThat(references("dave", "other/probe").getUsesList()).hasSize(2).noneMatch(ConfigReference::getMissing);
         assertThat(references("dave", "other/probe").getProblem()).isEmpty();
         assertThat(references("dave", "other/db").getUsedByList()).isEmpty();
