@@ -601,6 +601,7 @@ class ReviewDecisionResponse(google.protobuf.message.Message):
     HEADER_FIELD_NUMBER: builtins.int
     REQUEST_FIELD_NUMBER: builtins.int
     OUTCOMES_FIELD_NUMBER: builtins.int
+    WARNINGS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
@@ -608,14 +609,18 @@ class ReviewDecisionResponse(google.protobuf.message.Message):
     @property
     def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigOutcome]:
         """After an approval, the versions that the write has published, deleted or released as a canary."""
+    @property
+    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """After an approval, the entries that the write has left with a broken reference."""
     def __init__(
         self,
         *,
         header: store_client.v1.common_pb2.ResponseHeader | None = ...,
         request: global___ChangeRequest | None = ...,
         outcomes: collections.abc.Iterable[store_client.v1.config_pb2.ConfigOutcome] | None = ...,
+        warnings: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "request", b"request"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "request", b"request", "warnings", b"warnings"]) -> None: ...
 
 global___ReviewDecisionResponse = ReviewDecisionResponse

@@ -17,7 +17,6 @@ import dev.store.server.core.spring.SpringNames;
 import io.grpc.Channel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 

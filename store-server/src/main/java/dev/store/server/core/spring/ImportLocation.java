@@ -92,6 +92,9 @@ public record ImportLocation(String text, boolean optional, Kind kind, String gr
         } else if (kind == Kind.ENTRY && suffix.isEmpty()) {
             names.add(name);
         }
-        return names.stream().map(entry -> ConfigKey.newBuilder().setGroup(group).setName(entry).build()).toList();
+        return names.stream()
+                .map(entry ->
+                        ConfigKey.newBuilder().setGroup(group).setName(entry).build())
+                .toList();
     }
 }

@@ -319,7 +319,8 @@ class AnyProgramIT {
                 "--entry,app/main,--restart,--min-uptime,0s,--,sh,-c,echo $DB_PASSWORD >>log; until [ -e crash ]; do sleep 0.1; done; exit 9");
         awaitFile("log", "one\n");
         startCanary("app/db", "password: two");
-        assertThat(store.shell("bin/store config gray promote app/db --wait 1m --soak 1s").exitCode())
+        assertThat(store.shell("bin/store config gray promote app/db --wait 1m --soak 1s")
+                        .exitCode())
                 .isZero();
         awaitFile("log", "one\ntwo\n");
 

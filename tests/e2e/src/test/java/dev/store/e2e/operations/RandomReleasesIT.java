@@ -3,6 +3,7 @@ package dev.store.e2e.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
+import dev.store.api.configuration.ConfigChange;
 import dev.store.api.configuration.ConfigListener;
 import dev.store.api.configuration.ConfigName;
 import dev.store.api.configuration.ConfigPlan;
@@ -10,7 +11,6 @@ import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.LiveConfig;
 import dev.store.api.error.StoreException;
-import dev.store.api.configuration.ConfigChange;
 import dev.store.e2e.released.InProcessCommand;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
@@ -99,7 +99,8 @@ class RandomReleasesIT {
                         "reader", "reader")
                 .forEach((name, role) -> tokens.put(
                         name,
-                        store.succeed("token create " + name + " --role " + role).strip()));
+                        store.succeed("token create " + name + " --role " + role)
+                                .strip()));
         store.succeed("user add root --role administrator --password-stdin < "
                 + Files.writeString(home.resolve("password"), "a long password"));
         as("admin").succeed("access mode enforce");
@@ -129,22 +130,25 @@ class RandomReleasesIT {
 
     private void subscribe(String namespace, StoreClient reader) {
         ConfigPlan plan = following(application.namespace(namespace));
-        INSTANCES.forEach(id -> subscribers.put(namespace + id, plan.as(Identity.of(id)).open()));
+        INSTANCES.forEach(
+                id -> subscribers.put(namespace + id, plan.as(Identity.of(id)).open()));
         // Its rejections quote what it has received.
         var unused = plan.as(Identity.of("quoting")).start(change -> {
             throw new IllegalStateException(change.version().text());
         });
-        unused = following(reader.namespace(namespace)).as(Identity.of("reader")).start(new ConfigListener() {
-            @Override
-            public void onChange(ConfigChange change) {
-                unprivileged.add(change.version().text());
-            }
+        unused = following(reader.namespace(namespace))
+                .as(Identity.of("reader"))
+                .start(new ConfigListener() {
+                    @Override
+                    public void onChange(ConfigChange change) {
+                        unprivileged.add(change.version().text());
+                    }
 
-            @Override
-            public void onUnresolved(ConfigName name, StoreException cause) {
-                unprivileged.add(String.valueOf(cause.getMessage()));
-            }
-        });
+                    @Override
+                    public void onUnresolved(ConfigName name, StoreException cause) {
+                        unprivileged.add(String.valueOf(cause.getMessage()));
+                    }
+                });
     }
 
     private static ConfigPlan following(StoreClient client) {
@@ -158,15 +162,20 @@ class RandomReleasesIT {
     private void step(int number) throws IOException {
         String namespace = Cases.oneOf(random, NAMESPACES);
         String kind = Cases.oneOf(
-                random, List.of("apply", "apply", "apply", "promote", "approve", "approve", "rollback", "rotate", "canary"));
+                random,
+                List.of("apply", "apply", "apply", "promote", "approve", "approve", "rollback", "rotate", "canary"));
         String line = command(kind, namespace);
         boolean kills = number % 14 == 6;
         log.add(line + (kills ? " # the leader is killed" : ""));
         Set<String> brokenBefore = broken();
         String caller = kind.equals("approve") ? "approver" : line.contains("--override") ? "admin" : "pipeline";
-        StoreCommand.Result result = kills ? runAndKill(as(caller), line) : as(caller).run(line);
+        StoreCommand.Result result =
+                kills ? runAndKill(as(caller), line) : as(caller).run(line);
         log.add("  exit code " + result.exitCode() + ": " + result.output().replace("\n", "\n  "));
-        succeeded.merge(result.exitCode() == 0 ? kind : result.output().contains("break references") ? "refused" : "", 1, Integer::sum);
+        succeeded.merge(
+                result.exitCode() == 0 ? kind : result.output().contains("break references") ? "refused" : "",
+                1,
+                Integer::sum);
 
         assertThat(result.output()).doesNotContain(MARK);
         Set<String> newlyBroken = broken();
@@ -209,19 +218,21 @@ class RandomReleasesIT {
             case "promote" -> "config promote staging production --prune --yes";
             case "approve" -> "config approval approve " + newestRequest() + " -n production";
             case "rollback" ->
-                "config rollback " + Cases.oneOf(random, List.of("shared/db0.yaml", "shared/db1.yaml", "pay/a.yaml")) + " "
-                        + (1 + random.nextInt(2)) + " --override undo" + in;
+                "config rollback " + Cases.oneOf(random, List.of("shared/db0.yaml", "shared/db1.yaml", "pay/a.yaml"))
+                        + " " + (1 + random.nextInt(2)) + " --override undo" + in;
             default -> {
                 boolean active = as("admin").succeed("config gray list" + in).contains(SECRET);
                 String end = random.nextBoolean() ? "promote " + SECRET + " --override end" : "abort " + SECRET;
                 String start = kind.equals("rotate") ? "publish " : "gray start --instance canary ";
-                yield "config " + (active ? "gray " + end : start + SECRET + " " + secret() + " --override rotation") + in;
+                yield "config " + (active ? "gray " + end : start + SECRET + " " + secret() + " --override rotation")
+                        + in;
             }
         };
     }
 
     private String newestRequest() {
-        Matcher id = Pattern.compile("\"id\":\"?(\\d+)").matcher(as("approver").succeed("config approval list -o json -n production"));
+        Matcher id = Pattern.compile("\"id\":\"?(\\d+)")
+                .matcher(as("approver").succeed("config approval list -o json -n production"));
         return id.find() ? id.group(1) : "1";
     }
 
@@ -234,7 +245,8 @@ class RandomReleasesIT {
         String password = "\npassword: \"${" + SECRET + ":password}\"";
         Map<String, String> files = new TreeMap<>();
         files.put(shared, key + ": host-" + random.nextInt(3));
-        files.put("pay/a.yaml", "url: \"" + (random.nextInt(4) == 0 ? "${shared/db0.yaml:url0}" : url) + "\"" + password);
+        files.put(
+                "pay/a.yaml", "url: \"" + (random.nextInt(4) == 0 ? "${shared/db0.yaml:url0}" : url) + "\"" + password);
         files.put("web/site.yaml", "backend: \"${pay/a.yaml:url}\"\nown: \"" + url + "\"");
         if (random.nextBoolean()) {
             files.put("pay/b.yaml", "limit: " + random.nextInt(3) + (random.nextBoolean() ? password : ""));
@@ -249,7 +261,12 @@ class RandomReleasesIT {
     /** The content of a fresh resolved read, or the name of its error. */
     private String read(String namespace, String entry, String instance) {
         try {
-            return application.namespace(namespace).config().resolved(entry, Identity.of(instance)).join().text();
+            return application
+                    .namespace(namespace)
+                    .config()
+                    .resolved(entry, Identity.of(instance))
+                    .join()
+                    .text();
         } catch (CompletionException e) {
             return ((StoreException) e.getCause()).code().name();
         }
@@ -288,7 +305,9 @@ class RandomReleasesIT {
                 "config history " + entry + " -n " + namespace,
                 "config approval show " + newestRequest() + " -n production",
                 "config compare staging production")) {
-            assertThat(as("reader").run(command + " -o json").output()).as(command).doesNotContain(MARK);
+            assertThat(as("reader").run(command + " -o json").output())
+                    .as(command)
+                    .doesNotContain(MARK);
         }
         assertThat(unprivileged).noneMatch(text -> text.contains(MARK));
     }

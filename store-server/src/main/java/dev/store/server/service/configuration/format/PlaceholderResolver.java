@@ -243,7 +243,9 @@ public final class PlaceholderResolver {
 
     private JsonNode valueOf(Text target, String reference, String key, List<String> chain) {
         if (!target.parsed) {
-            target.tree = trees != null ? trees.apply(target.name) : ContentParser.treeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
+            target.tree = trees != null
+                    ? trees.apply(target.name)
+                    : ContentParser.treeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
             target.parsed = true;
         }
         JsonNode tree = target.tree;

@@ -92,7 +92,8 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
         Map<EntryName, ConfigEntry> proposed = new HashMap<>();
         versions.forEach((name, version) -> proposed.put(name, entry(name, version)));
         ReferenceCheck check = context.references().check(caller, view);
-        boolean own = versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH);
+        boolean own =
+                versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH);
         return (own ? check.ofOwnDrafts() : check).warnings(proposed);
     }
 

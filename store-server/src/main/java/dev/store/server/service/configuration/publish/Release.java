@@ -222,7 +222,9 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         }
         List<String> unchecked = approved ? List.of() : references.unchecked(proposed);
         broken = shortened(
-                Stream.concat(all.stream().map(BrokenReference::message), unchecked.stream()).toList(), MAX_WARNINGS / 4);
+                Stream.concat(all.stream().map(BrokenReference::message), unchecked.stream())
+                        .toList(),
+                MAX_WARNINGS / 4);
     }
 
     private boolean isNew(EntryName name) {

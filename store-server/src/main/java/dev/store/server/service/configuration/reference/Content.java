@@ -59,7 +59,8 @@ final class Content {
         if (blanked == null) {
             JsonNode values = tree();
             blanked = new Content(
-                    name, entry.toBuilder().setContent(ByteString.copyFromUtf8("0")).build());
+                    name,
+                    entry.toBuilder().setContent(ByteString.copyFromUtf8("0")).build());
             blanked.tree = values == null ? null : blank(values, new IdentityHashMap<>());
             blanked.parsed = true;
         }

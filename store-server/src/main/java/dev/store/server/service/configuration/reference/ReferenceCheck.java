@@ -107,7 +107,8 @@ public final class ReferenceCheck {
                         new EntryName(group.namespace(), SpringNames.DEFAULT_GROUP, ""),
                         name -> mayRead(name)
                                 && !proposed.containsKey(new EntryName(group.namespace(), group.group(), name.name()))
-                                && !proposed.getOrDefault(name, ConfigEntry.getDefaultInstance()).getDeleted())
+                                && !proposed.getOrDefault(name, ConfigEntry.getDefaultInstance())
+                                        .getDeleted())
                 .map(name -> new BrokenReference(
                         name,
                         "Spring clients with the label " + group.group() + " no longer get " + name
@@ -161,7 +162,8 @@ public final class ReferenceCheck {
         content.references().stream()
                 .filter(reference -> reference.kind() == Reference.Kind.IMPORT && !mayRead(reference.target()))
                 .forEach(reference -> written.add(reference.target().toString()));
-        ReferenceScanner.placeholders(content.name().namespace(), content.entry().getContent().toStringUtf8())
+        ReferenceScanner.placeholders(
+                        content.name().namespace(), content.entry().getContent().toStringUtf8())
                 .forEach((placeholder, target) -> {
                     if (!mayRead(target)) {
                         written.add(placeholder);
@@ -285,7 +287,9 @@ public final class ReferenceCheck {
 
     private List<Failure> failures(
             @Nullable Content content, Function<EntryName, @Nullable ConfigEntry> proposed, boolean canaries) {
-        return content == null ? List.of() : Resolution.failures(content, stored, permissions, proposed, canaries, ownDrafts);
+        return content == null
+                ? List.of()
+                : Resolution.failures(content, stored, permissions, proposed, canaries, ownDrafts);
     }
 
     private BrokenReference describe(EntryName name, String subject, Failure failure, Set<EntryName> proposedGroups) {

@@ -119,7 +119,8 @@ public final class ReferenceGraph {
     /** The entries with an import that can reach any entry of their namespace. */
     Set<EntryName> withComputedImports(String namespace) {
         Set<EntryName> found = new TreeSet<>();
-        List<EntryName> unscanned = index().candidates(namespace, List.of(new EntryName(namespace, Reference.ANY, "")), found);
+        List<EntryName> unscanned =
+                index().candidates(namespace, List.of(new EntryName(namespace, Reference.ANY, "")), found);
         found.addAll(unscanned);
         found.removeIf(user -> knownReferences(user).stream()
                 .noneMatch(reference -> reference.kind() == Reference.Kind.COMPUTED_IMPORT));

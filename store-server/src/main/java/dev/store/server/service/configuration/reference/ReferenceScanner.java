@@ -178,7 +178,8 @@ final class ReferenceScanner {
         if (known.startsWith("store:") && known.contains("/")) {
             add(known.substring("store:".length(), known.indexOf('/')), Reference.ANY, Kind.OPTIONAL_IMPORT);
         } else if (known.isEmpty() || known.startsWith("store:")) {
-            found.add(new Reference(new EntryName(name.namespace(), Reference.ANY, Reference.ANY), Kind.COMPUTED_IMPORT));
+            found.add(
+                    new Reference(new EntryName(name.namespace(), Reference.ANY, Reference.ANY), Kind.COMPUTED_IMPORT));
         } else {
             add(name.group(), Reference.ANY, Kind.OPTIONAL_IMPORT);
         }

@@ -50,7 +50,11 @@ final class Resolution {
     private final boolean ownDrafts;
 
     private Resolution(
-            StoredContents stored, PermissionSet permissions, Function<EntryName, @Nullable ConfigEntry> proposed, boolean preferCanaries, boolean ownDrafts) {
+            StoredContents stored,
+            PermissionSet permissions,
+            Function<EntryName, @Nullable ConfigEntry> proposed,
+            boolean preferCanaries,
+            boolean ownDrafts) {
         this.ownDrafts = ownDrafts;
         this.preferCanaries = preferCanaries;
         this.stored = stored;
@@ -88,7 +92,8 @@ final class Resolution {
         }
         if (failures.isEmpty() && hasBrokenComputedImport(content)) {
             // The name may come from a secret.
-            String reason = SpringNames.IMPORT + ": a location with a placeholder (expected: one that names a usable entry)";
+            String reason =
+                    SpringNames.IMPORT + ": a location with a placeholder (expected: one that names a usable entry)";
             failures.add(new Failure(SpringNames.IMPORT, reason, null, true));
         }
         if (content.entry().getSecret()) {
@@ -102,20 +107,27 @@ final class Resolution {
     }
 
     private boolean hasBrokenComputedImport(Content content) {
-        if (content.references().stream().noneMatch(reference -> reference.target().name().equals(Reference.ANY))) {
+        if (content.references().stream()
+                .noneMatch(reference -> reference.target().name().equals(Reference.ANY))) {
             return false;
         }
         String resolved;
         try {
-            resolved = resolve(content.name(), ConfigTypes.of(content.entry()), content.entry().getContent().toStringUtf8());
+            resolved = resolve(
+                    content.name(),
+                    ConfigTypes.of(content.entry()),
+                    content.entry().getContent().toStringUtf8());
         } catch (StoreException e) {
             var unused = isUnresolved(e) ? e : unknown(e);
             return false;
         }
-        ConfigEntry entry = content.entry().toBuilder().setContent(ByteString.copyFromUtf8(resolved)).build();
+        ConfigEntry entry = content.entry().toBuilder()
+                .setContent(ByteString.copyFromUtf8(resolved))
+                .build();
         return ReferenceScanner.computedImports(new Content(content.name(), entry)).stream()
                 .filter(reference -> reference.kind() == Reference.Kind.IMPORT)
-                .filter(reference -> !content.references().contains(reference) && !imported.contains(reference.target()))
+                .filter(reference ->
+                        !content.references().contains(reference) && !imported.contains(reference.target()))
                 .anyMatch(reference -> importFailure(reference) != null);
     }
 

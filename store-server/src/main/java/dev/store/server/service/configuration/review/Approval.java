@@ -38,7 +38,11 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     private volatile @Nullable Attempt attempt;
 
     private record Attempt(
-            StoredRequest request, Map<ByteString, Long> baseRows, RequestedWrite requested, Change<?> write, List<String> broken) {}
+            StoredRequest request,
+            Map<ByteString, Long> baseRows,
+            RequestedWrite requested,
+            Change<?> write,
+            List<String> broken) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
         this.context = context;
@@ -96,13 +100,13 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         ReviewDecisionResponse.Builder response = ReviewDecisionResponse.newBuilder();
         Attempt made = attempt;
         if (made != null) {
-            response.addAllWarnings(made.requested().change().hasApply() ? made.write().warnings() : made.broken());
+            response.addAllWarnings(
+                    made.requested().change().hasApply() ? made.write().warnings() : made.broken());
             audit(made.requested(), result.getRevision());
             // The write logs the protection that it has removed.
             made.write().response(ofWrite.build());
         }
-        return response
-                .setHeader(context.header(result.getRevision()))
+        return response.setHeader(context.header(result.getRevision()))
                 .setRequest(closed.toProto())
                 .addAllOutcomes(outcomes(closed, ofWrite.build()))
                 .build();

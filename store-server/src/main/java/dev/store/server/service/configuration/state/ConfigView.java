@@ -75,7 +75,8 @@ public final class ConfigView implements RecordView {
     private volatile State current = new State();
     private State loading = new State();
     private long revision;
-    private final ReferenceIndex references = new ReferenceIndex(Runtime.getRuntime().maxMemory() / 32);
+    private final ReferenceIndex references =
+            new ReferenceIndex(Runtime.getRuntime().maxMemory() / 32);
     private final ConfigMemory memory = new ConfigMemory(references);
 
     public ConfigView(Listener listener) {

@@ -137,7 +137,8 @@ class BrokenReferencesTest extends ReferringNode {
                 yaml("spring/own.yml", "region: eu\nspring.config.import: \"store:regions/${region}.yml\""),
                 yaml("spring/named.yml", "spring.config.import: \"${shared/names:file}\""));
 
-        assertThat(config("root").delete(deletion("regions/us.yml")).getWarningsList()).isEmpty();
+        assertThat(config("root").delete(deletion("regions/us.yml")).getWarningsList())
+                .isEmpty();
         assertThat(subjects(config("root").delete(deletion("regions/eu.yml")).getWarningsList()))
                 .containsExactly("spring/named.yml", "spring/own.yml");
     }
@@ -182,7 +183,9 @@ class BrokenReferencesTest extends ReferringNode {
                 .singleElement()
                 .asString()
                 .contains("was not checked")
-                .isEqualTo(publish("dave", yaml("other/valid", "a: ${vault/db:a}")).get(0).replace("valid", "probe"));
+                .isEqualTo(publish("dave", yaml("other/valid", "a: ${vault/db:a}"))
+                        .get(0)
+                        .replace("valid", "probe"));
         assertThat(references("dave", "other/probe").getUsesList()).hasSize(2).noneMatch(ConfigReference::getMissing);
         assertThat(references("dave", "other/probe").getProblem()).isEmpty();
         assertThat(references("dave", "other/db").getUsedByList()).isEmpty();

@@ -89,15 +89,23 @@ class PlanApprovalTest extends OneReviewNode {
     @Test
     void anApprovalChecksTheReferencesThatNeitherPrincipalMayRead() {
         access.token("erin", "elsewhere");
-        PlanCalls.apply(config("alice"), pruning(namespace, source(Map.of("vault/db", "a: 1", "other/app", "x: ${vault/db:a}"))));
-        Function<String, Planned> plan = content ->
-                PlanCalls.plan(config("dave"), pruning(namespace, source(Map.of("other/app", content))).setPrune(false));
+        PlanCalls.apply(
+                config("alice"),
+                pruning(namespace, source(Map.of("vault/db", "a: 1", "other/app", "x: ${vault/db:a}"))));
+        Function<String, Planned> plan = content -> PlanCalls.plan(
+                config("dave"),
+                pruning(namespace, source(Map.of("other/app", content))).setPrune(false));
         Planned missing = plan.apply("x: ${vault/db:b}");
 
         assertThat(plan.apply("y: ${vault/db:a}").summary().getWarningsList()).isEmpty();
-        assertThat(missing.summary().getWarningsList()).singleElement().asString().contains("other/app", "was not checked");
-        long step = submit("dave", ReviewChange.newBuilder().setApply(missing.steps().get(0)));
-        assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> review("erin").approve(decision(step))))
+        assertThat(missing.summary().getWarningsList())
+                .singleElement()
+                .asString()
+                .contains("other/app", "was not checked");
+        long step = submit(
+                "dave", ReviewChange.newBuilder().setApply(missing.steps().get(0)));
+        assertThat(refused(
+                        ErrorCode.PLACEHOLDER_UNRESOLVED, () -> review("erin").approve(decision(step))))
                 .hasMessageContaining("other/app")
                 .hasMessageNotContaining("vault");
         long single = request("dave", "other/app", "${vault/db:b}");
