@@ -103,8 +103,7 @@ type ConfigClient interface {
 	// changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 	//
 	// Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
-	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
-	// needs approval below feature level 13.
+	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
 	Plan(ctx context.Context, in *ConfigPlanRequest, opts ...grpc.CallOption) (*ConfigPlanResponse, error)
 	// Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
 	//
@@ -457,8 +456,7 @@ type ConfigServer interface {
 	// changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 	//
 	// Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
-	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
-	// needs approval below feature level 13.
+	// Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
 	Plan(context.Context, *ConfigPlanRequest) (*ConfigPlanResponse, error)
 	// Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
 	//

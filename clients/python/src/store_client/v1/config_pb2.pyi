@@ -1568,6 +1568,7 @@ class ConfigPlanResponse(google.protobuf.message.Message):
     STEPS_FIELD_NUMBER: builtins.int
     UNCHANGED_FIELD_NUMBER: builtins.int
     WARNINGS_FIELD_NUMBER: builtins.int
+    SEPARATE_REQUESTS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     missing_part: builtins.int
@@ -1589,6 +1590,8 @@ class ConfigPlanResponse(google.protobuf.message.Message):
     @property
     def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
         """At most 100."""
+    separate_requests: builtins.bool
+    """The feature level is below 13, so submit the schemas, drafts and deletions of a step as separate change requests."""
     def __init__(
         self,
         *,
@@ -1601,9 +1604,10 @@ class ConfigPlanResponse(google.protobuf.message.Message):
         steps: collections.abc.Iterable[global___ConfigPlanStep] | None = ...,
         unchanged: builtins.int = ...,
         warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        separate_requests: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "missing_part", b"missing_part"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "separate_requests", b"separate_requests", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_missing_part", b"_missing_part"]) -> typing_extensions.Literal["missing_part"] | None: ...
 
 global___ConfigPlanResponse = ConfigPlanResponse

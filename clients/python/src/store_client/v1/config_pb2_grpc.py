@@ -259,8 +259,7 @@ class ConfigServicer(object):
         changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 
         Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
-        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
-        needs approval below feature level 13.
+        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -112,8 +112,7 @@ class ConfigStub:
     changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 
     Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
-    Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
-    needs approval below feature level 13.
+    Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
     """
     Apply: grpc.UnaryUnaryMultiCallable[
         store_client.v1.config_pb2.ConfigApplyRequest,
@@ -323,8 +322,7 @@ class ConfigServicer(metaclass=abc.ABCMeta):
         changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 
         Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
-        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans; UNIMPLEMENTED if a step
-        needs approval below feature level 13.
+        Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
         """
     @abc.abstractmethod
     def Apply(

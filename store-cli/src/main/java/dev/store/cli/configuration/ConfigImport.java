@@ -150,7 +150,10 @@ final class ConfigImport extends CallCommand {
     /** An import replaces any version. */
     private static ReviewChange unconditional(ReviewChange write) {
         ReviewChange.Builder copy = write.toBuilder();
-        copy.getApplyBuilder().getDraftsBuilderList().forEach(ConfigDraft.Builder::clearExpectedVersion);
+        (write.hasApply()
+                        ? copy.getApplyBuilder().getDraftsBuilderList()
+                        : copy.getPublishBuilder().getDraftsBuilderList())
+                .forEach(ConfigDraft.Builder::clearExpectedVersion);
         return copy.build();
     }
 

@@ -175,22 +175,28 @@ final class OlderMembers {
             Predicate<String> groups = group -> reviewed == (ruled.contains("") || ruled.contains(group));
             ConfigPlanStep kind =
                     ConfigPlanStep.newBuilder().setNeedsApproval(reviewed).build();
-            // The mark tells a later plan that it may replace the request.
-            String comment = reviewed ? (template.getComment() + " [plan " + id + "]").strip() : template.getComment();
-            writes(
-                    all,
-                    groups,
-                    comment,
-                    (write, changes) -> steps.add(new ChangePlan.Step(write.build(), kind, changes)));
+            steps.addAll(writes(all, groups, kind, id));
         }
         return steps;
     }
 
-    private void writes(
-            ConfigApplyRequest all,
-            Predicate<String> groups,
-            String comment,
-            ObjIntConsumer<ReviewChange.Builder> steps) {
+    /** Splits a step that the cluster has validated, but cannot hold as one change request yet. */
+    List<ChangePlan.Step> split(ConfigApplyRequest step, ConfigPlanStep kind, String id) {
+        if (step.getDraftsCount() + step.getDeletionsCount() > 0) {
+            forced.addAll(step.getSchemasList());
+        }
+        return writes(step, group -> true, kind, id);
+    }
+
+    private List<ChangePlan.Step> writes(
+            ConfigApplyRequest all, Predicate<String> groups, ConfigPlanStep kind, String id) {
+        // The mark tells a later plan that it may replace the request.
+        String comment = kind.getNeedsApproval()
+                ? (template.getComment() + " [plan " + id + "]").strip()
+                : template.getComment();
+        List<ChangePlan.Step> writes = new ArrayList<>();
+        ObjIntConsumer<ReviewChange.Builder> steps =
+                (write, changes) -> writes.add(new ChangePlan.Step(write.build(), kind, changes));
         all.getSchemasList().stream()
                 .filter(schema -> groups.test(schema.getGroup()))
                 .forEach(schema -> steps.accept(write(schema, comment), 1));
@@ -215,6 +221,7 @@ final class OlderMembers {
                     .setOverrideReason(template.getOverrideReason());
             steps.accept(ReviewChange.newBuilder().setDelete(request), batch.size());
         }
+        return writes;
     }
 
     private ReviewChange.Builder write(ConfigSchemaChange schema, String comment) {

@@ -10,6 +10,7 @@ import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
+import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.ConfigMethods;
@@ -81,7 +82,10 @@ record PlanClient(
                 || source.getDraftsList().stream()
                         .anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"));
         if (matters && options.getMode() != ConfigPlanRequest.Mode.MODE_COMPARE) {
-            ContentWarnings.fromServer(context, List.of("references are not checked: " + cause.getMessage()));
+            String why = cause.code() == ErrorCode.UNIMPLEMENTED
+                    ? "the members are of an earlier version"
+                    : String.valueOf(cause.getMessage());
+            ContentWarnings.fromServer(context, List.of("references are not checked: " + why));
         }
     }
 
@@ -142,12 +146,20 @@ record PlanClient(
         if (last.getStepsCount() > 0) {
             int[] changes = new int[last.getStepsCount()];
             items.stream().filter(PlanSteps::isChange).forEach(item -> changes[item.getStep()]++);
-            for (ConfigApplyRequest.Builder request :
-                    PlanSteps.requests(new PlanSource(source, options.getPrune()), items, changes.length)) {
-                ReviewChange write = ReviewChange.newBuilder()
-                        .setApply(request.mergeFrom(template).setNamespace(target.name()))
+            List<ConfigApplyRequest.Builder> requests =
+                    PlanSteps.requests(new PlanSource(source, options.getPrune()), items, changes.length);
+            for (int i = 0; i < changes.length; i++) {
+                ConfigApplyRequest step = requests.get(i)
+                        .mergeFrom(template)
+                        .setNamespace(target.name())
                         .build();
-                steps.add(new ChangePlan.Step(write, last.getSteps(steps.size()), changes[steps.size()]));
+                ConfigPlanStep kind = last.getSteps(i);
+                if (kind.getNeedsApproval() && last.getSeparateRequests()) {
+                    steps.addAll(new OlderMembers(this).split(step, kind, last.getPlanId()));
+                } else {
+                    steps.add(new ChangePlan.Step(
+                            ReviewChange.newBuilder().setApply(step).build(), kind, changes[i]));
+                }
             }
         }
         return new ChangePlan(

@@ -67,6 +67,11 @@ class AutoAbortTest {
 
     /** Rejects a version, and disconnects once the member has the rejection. */
     private void reject(Node node, String id, long version) {
+        reject(node, id, version, ("bad " + version)::equals);
+    }
+
+    /** @param shown recognizes the failure in the rollout status */
+    private void reject(Node node, String id, long version, Predicate<String> shown) {
         ConfigReceiptsRequest receipts = ConfigReceiptsRequest.newBuilder()
                 .setNamespace(SHARED.namespace())
                 .setKey(key(ENTRY))
@@ -75,8 +80,7 @@ class AutoAbortTest {
         try (WireSubscriber subscriber = subscribe(node, id)) {
             subscriber.acknowledge(ENTRY, version, failure);
             TestCluster.await("the rejection by " + id, () -> config(node).receipts(receipts).getReceiptsList().stream()
-                    .anyMatch(receipt -> receipt.getInstance().getId().equals(id)
-                            && receipt.getFailure().equals(failure)));
+                    .anyMatch(receipt -> receipt.getInstance().getId().equals(id) && shown.test(receipt.getFailure())));
         }
     }
 
@@ -130,7 +134,7 @@ class AutoAbortTest {
     void theErrorIsNotKeptIfAPlaceholderMayHaveInsertedASecret() {
         start(request("${g/password}").setAutoAbort(1));
 
-        reject(cluster.follower(), "a", 1);
+        reject(cluster.follower(), "a", 1, failure -> failure.contains("withheld"));
 
         assertThat(await(history -> !history.hasGray())
                         .getVersions(0)

@@ -51,8 +51,8 @@ class ExamplesIT {
         run("docs/guides/production-example.md", List.of("nginx", "java", python, payouts), () -> {
             Stream<Path> logs =
                     Stream.of("render", "shop", "refunds", "payouts").map(name -> directory.resolve(name + ".log"));
-            try (Stream<Path> files = Stream.concat(logs, Files.walk(directory.resolve("cluster")))) {
-                assertThat(files.filter(Files::isRegularFile))
+            try (Stream<Path> files = Files.walk(directory.resolve("cluster"))) {
+                assertThat(Stream.concat(logs, files).filter(Files::isRegularFile))
                         .anyMatch(file -> holds(file, "proxy_pass"))
                         .noneMatch(file -> holds(file, "first-password") || holds(file, "second-password"));
             } catch (IOException e) {

@@ -264,6 +264,12 @@ class EnvironmentsIT {
             write("web/b.yaml", "b: 2");
             write(".schemas/web.json", "{\"properties\": {\"b\": {\"const\": 2}}}");
             assertThat(anonymous.succeed(apply)).contains("-b: 1", "request 1 was withdrawn", "request 2 awaits");
+            write("pay/a.yaml", "a: ${web/b.yaml:b}");
+            anonymous.succeed(apply + " --override first");
+            Files.move(directory.resolve("web/b.yaml"), directory.resolve("web/c.yaml"));
+            write("pay/a.yaml", "a: ${web/c.yaml:b}");
+            assertThat(anonymous.succeed(apply)).contains("awaits approval: delete web/b.yaml");
+            assertThat(anonymous.succeed("config get pay/a.yaml --resolve")).contains("a: 2");
         }
     }
 

@@ -20,7 +20,6 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.Release;
@@ -132,7 +131,8 @@ final class Planner {
             if (release != null) {
                 summary.addAllWarnings(release.warnings());
             }
-            requireFeatureLevel(steps);
+            summary.setSeparateRequests(steps.stream().anyMatch(ConfigPlanStep::getNeedsApproval)
+                    && !context.plans().isReached().join());
             return order.items(proposed);
         }
     }
@@ -150,17 +150,6 @@ final class Planner {
         } catch (StoreException e) {
             summary.addWarnings("the plan was not validated: " + e.getMessage());
             return false;
-        }
-    }
-
-    /** The error is not one that clients retry, because the command line can submit such a plan in the older form. */
-    private void requireFeatureLevel(List<ConfigPlanStep> steps) {
-        if (steps.stream().anyMatch(ConfigPlanStep::getNeedsApproval)
-                && !context.plans().isReached().join()) {
-            throw new StoreException(
-                    ErrorCode.UNIMPLEMENTED,
-                    "a plan that needs approval needs feature level " + FeatureLevel.PLANS
-                            + "; finish the upgrade, or use the command line");
         }
     }
 

@@ -112,7 +112,7 @@ public final class ConfigWrites {
         return apply(caller, request, false);
     }
 
-    /** @param approved whether the caller approves another principal's request */
+    /** Validates a release, which the caller may be approving for another principal. */
     public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request, boolean approved) {
         int changes = request.getDraftsCount() + request.getDeletionsCount() + request.getSchemasCount();
         if (changes > Limits.CONFIG_STEP_CHANGES) {

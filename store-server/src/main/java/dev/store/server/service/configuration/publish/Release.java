@@ -67,7 +67,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     private final ConfigDeletionChange deletion;
     private final Set<String> schemaWarnings = new ConcurrentSkipListSet<>();
 
-    /** The references that the latest attempt breaks. */
+    /** The warnings about the references of the latest attempt. */
     private volatile List<String> broken = List.of();
 
     /** @param approved whether the caller approves another principal's request */
@@ -222,7 +222,11 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         }
         List<String> unchecked = approved ? List.of() : references.unchecked(proposed);
         broken = shortened(
-                Stream.concat(all.stream().map(BrokenReference::message), unchecked.stream())
+                Stream.of(
+                                all.stream().map(BrokenReference::message).toList(),
+                                unchecked,
+                                references.newSecrets(proposed))
+                        .flatMap(List::stream)
                         .toList(),
                 MAX_WARNINGS / 4);
     }
@@ -283,7 +287,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                 .build();
     }
 
-    /** The change of a schema is an administrative action, which is audited even where writes are not. */
+    /** The change of a schema has the same line in the audit log, whichever call or approval makes it. */
     private void auditSchema(EntryName target, ConfigSchemaChange change, long revision) {
         MethodDescriptor<?, ?> method =
                 change.getSchema().isEmpty() ? ConfigGrpc.getDeleteSchemaMethod() : ConfigGrpc.getSetSchemaMethod();

@@ -59,7 +59,9 @@ final class SchemaViolations {
         if (target.name().isEmpty()) {
             stored.entries(target.namespace(), target.group(), null, check);
         } else {
-            stored.find(target).ifPresent(record -> check.test(target, record));
+            stored.find(target)
+                    .filter(record -> !replaced.contains(target))
+                    .ifPresent(record -> checkEntry(target, record));
         }
         return violations;
     }

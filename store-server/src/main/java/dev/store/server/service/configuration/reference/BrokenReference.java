@@ -7,7 +7,7 @@ import dev.store.server.service.configuration.request.EntryName;
  *
  * @param entry the entry, which the caller may not be allowed to read
  * @param message safe to show to the caller
- * @param certain false if it may not be meant as a reference, like the shell's ${PATH/old}: a placeholder without a key whose group
+ * @param certain false if it may not be meant as a reference, like the shell's ${PATH/old}: a placeholder without a key whose upper-case group
  *     exists nowhere, or a relative import outside the group of Spring's entries
  */
 public record BrokenReference(EntryName entry, String message, boolean certain) {}

@@ -40,7 +40,6 @@ public final class ReferenceCheck {
     private static final String UNRESOLVED = " cannot be resolved";
     private static final int MAX_WARNINGS = 20;
     private static final int MAX_REASON_CHARACTERS = 600;
-    private static final Function<EntryName, @Nullable ConfigEntry> AS_STORED = name -> null;
 
     private final ReferenceGraph graph;
     private final StoredContents stored;
@@ -75,9 +74,10 @@ public final class ReferenceCheck {
             List<Failure> after = next.getDeleted() ? List.of() : failures(stored.proposed(name, next), proposed::get);
             if (!after.isEmpty()) {
                 // Comparing would tell a caller who may only write what the stored version contains.
-                Set<String> before = failures(mayRead(name) ? version(name, false) : null, AS_STORED).stream()
-                        .map(Failure::reference)
-                        .collect(Collectors.toSet());
+                Set<String> before =
+                        failures(mayRead(name) ? version(name, false) : null, ReferenceCheck::asStored).stream()
+                                .map(Failure::reference)
+                                .collect(Collectors.toSet());
                 after.stream()
                         .filter(failure -> !before.contains(failure.reference()))
                         .map(failure -> describe(name, name.toString(), failure, groups))
@@ -154,6 +154,36 @@ public final class ReferenceCheck {
         return warnings;
     }
 
+    /** One warning for each existing entry that starts to use a secret, which locks out its readers without the action reveal. */
+    public List<String> newSecrets(Map<EntryName, ConfigEntry> proposed) {
+        return new TreeMap<>(proposed)
+                .entrySet().stream()
+                        .filter(next -> !next.getValue().getDeleted()
+                                && !next.getValue().getSecret()
+                                && mayRead(next.getKey()))
+                        .map(Map.Entry::getKey)
+                        .filter(name -> firstSecret(name, proposed::get).isPresent()
+                                && Optional.ofNullable(version(name, false))
+                                        .filter(old -> !old.entry().getSecret())
+                                        .isPresent()
+                                && firstSecret(name, ReferenceCheck::asStored).isEmpty())
+                        .limit(MAX_WARNINGS)
+                        .map(name -> name + " starts to use the secret "
+                                + firstSecret(name, proposed::get).orElseThrow()
+                                + ", so callers without the action reveal on it can no longer read the result")
+                        .toList();
+    }
+
+    private Optional<EntryName> firstSecret(EntryName name, Function<EntryName, @Nullable ConfigEntry> state) {
+        return references(name, state).stream()
+                .filter(reference -> !reference.isPattern() && mayRead(reference.target()))
+                .map(Reference::target)
+                .filter(target -> Optional.ofNullable(content(target, state))
+                        .filter(content -> content.entry().getSecret())
+                        .isPresent())
+                .findFirst();
+    }
+
     private Set<String> unreadableReferences(Content content) {
         Set<String> written = new HashSet<>();
         if (content.references().stream().allMatch(reference -> reference.isPattern() || mayRead(reference.target()))) {
@@ -172,7 +202,7 @@ public final class ReferenceCheck {
         return written;
     }
 
-    /** The messages of {@link #broken} and {@link #unchecked}, shortened for a response. */
+    /** The messages of {@link #broken}, {@link #unchecked} and {@link #newSecrets}, shortened for a response. */
     public List<String> warnings(Map<EntryName, ConfigEntry> proposed) {
         List<BrokenReference> broken = broken(proposed);
         List<BrokenReference> named = broken.stream()
@@ -190,6 +220,7 @@ public final class ReferenceCheck {
             warnings.add((hidden == 1 ? UNREADABLE : hidden + " entries that you may not read") + UNRESOLVED);
         }
         warnings.addAll(unchecked(proposed));
+        warnings.addAll(newSecrets(proposed));
         return warnings;
     }
 
@@ -207,7 +238,8 @@ public final class ReferenceCheck {
                 break;
             }
             List<Failure> after = failures(content, proposed::get, canaries);
-            if (!after.isEmpty() && failures(content, AS_STORED, canaries).isEmpty()) {
+            if (!after.isEmpty()
+                    && failures(content, ReferenceCheck::asStored, canaries).isEmpty()) {
                 String message = mayRead(user) ? message(subject(user, canary), after.get(0)) : UNREADABLE + UNRESOLVED;
                 return Optional.of(new BrokenReference(user, message, true));
             }
@@ -219,7 +251,7 @@ public final class ReferenceCheck {
     public Optional<BrokenReference> problem(EntryName name) {
         return Stream.of(false, true)
                 .filter(canary -> mayRead(name))
-                .flatMap(canary -> failures(version(name, canary), AS_STORED, canary).stream()
+                .flatMap(canary -> failures(version(name, canary), ReferenceCheck::asStored, canary).stream()
                         .map(failure -> describe(name, subject(name, canary), failure, Set.of())))
                 .max(Comparator.comparing(BrokenReference::certain));
     }
@@ -299,6 +331,11 @@ public final class ReferenceCheck {
         // The content of a rollback or a promotion does not come from the caller.
         return new BrokenReference(
                 name, mayRead(name) ? message(subject, failure) : subject + UNRESOLVED, meant && failure.certain());
+    }
+
+    /** The state without any proposed entry. */
+    private static @Nullable ConfigEntry asStored(EntryName name) {
+        return null;
     }
 
     private static String subject(EntryName name, boolean canary) {

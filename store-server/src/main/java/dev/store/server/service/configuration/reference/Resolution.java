@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +33,14 @@ final class Resolution {
     /** Bounds the recursion. The Config Server endpoint follows no more imports either. */
     private static final int MAX_IMPORTS = 100;
 
+    /** A shell's ${PATH/old} has the form of a placeholder. */
+    private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Z0-9_]+");
+
     /**
      * A reference that does not work.
      *
      * @param reference identifies it within the entry; empty for a problem of the whole content
-     * @param missingGroup the group of a placeholder without a key whose target is missing; otherwise null
+     * @param missingGroup the group of a placeholder that may be a shell's, and whose target is missing; otherwise null
      * @param certain false for an import that may mean a local file
      */
     record Failure(
@@ -85,6 +89,7 @@ final class Resolution {
                 String group = content.name().group();
                 if (reason != null) {
                     boolean certain = group.equals(SpringNames.DEFAULT_GROUP)
+                            || SpringNames.DEFAULT_LABELS.contains(group)
                             || !group.equals(reference.target().group());
                     failures.add(new Failure(reference.target().toString(), reason, null, certain));
                 }
@@ -155,7 +160,9 @@ final class Resolution {
         EntryName target = placeholder.getValue();
         StoreException failure = failure(name, ConfigType.CONFIG_TYPE_TEXT, written);
         if (failure != null && isUnresolved(failure)) {
-            boolean doubtful = written.indexOf(':') < 0 && find(target) == null;
+            boolean doubtful = written.indexOf(':') < 0
+                    && SHELL_VARIABLE.matcher(target.group()).matches()
+                    && find(target) == null;
             failures.add(new Failure(
                     written, String.valueOf(failure.getMessage()), doubtful ? target.wholeGroup() : null, true));
         }

@@ -81,12 +81,14 @@ public final class ConfigPermissions {
     public static final MethodPermission<ConfigPlanRequest> PLAN =
             MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
 
-    public static final MethodPermission<ConfigApplyRequest> APPLY =
-            MethodPermission.writes((permissions, caller, request) -> {
-                ofChanges(caller.namespace(), request).forEach(permissions::require);
-                // The service rejects an empty request as invalid.
-                permissions.requireAny();
-            });
+    /** A release can change schemas, so it is audited even where other writes are not. */
+    public static final MethodPermission<ConfigApplyRequest> APPLY = MethodPermission.<ConfigApplyRequest>writes(
+                    (permissions, caller, request) -> {
+                        ofChanges(caller.namespace(), request).forEach(permissions::require);
+                        // The service rejects an empty request as invalid.
+                        permissions.requireAny();
+                    })
+            .asAdminAction();
 
     public static final MethodPermission<ConfigSubscribeRequest> SUBSCRIBE =
             MethodPermission.reads((permissions, caller, request) -> {

@@ -82,12 +82,17 @@ public final class ReferenceIndex {
     /** False if it is known that no entry refers to one of these. */
     public synchronized boolean mayHaveUsers(String namespace, Collection<EntryName> names) {
         EntryName first = unscanned.ceiling(new EntryName(namespace, "", ""));
-        return names.stream()
-                .anyMatch(name -> (first != null && first.namespace().equals(namespace))
-                        || users.containsKey(new EntryName(namespace, Reference.ANY, ""))
-                        || SpringNames.DEFAULT_LABELS.contains(name.group())
-                        || users.containsKey(name)
-                        || users.containsKey(name.wholeGroup()));
+        boolean any = (first != null && first.namespace().equals(namespace))
+                || users.containsKey(new EntryName(namespace, Reference.ANY, ""));
+        for (EntryName name : names) {
+            if (any
+                    || SpringNames.DEFAULT_LABELS.contains(name.group())
+                    || users.containsKey(name)
+                    || users.containsKey(name.wholeGroup())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<EntryName> within(NavigableSet<EntryName> names, String namespace, String group) {

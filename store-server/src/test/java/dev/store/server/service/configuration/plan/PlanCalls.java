@@ -23,7 +23,7 @@ import java.util.UUID;
 public final class PlanCalls {
     private PlanCalls() {}
 
-    /** @param summary the last page */
+    /** A plan with its last page, which has the summary. */
     public record Planned(ConfigPlanResponse summary, List<ConfigPlanItem> items, List<ConfigApplyRequest> steps) {}
 
     /** A source of YAML entries. A name that starts with "schema " is that of a schema. */

@@ -146,6 +146,8 @@ class PlanTest extends OneNode {
         Map<String, String> dangling = Map.of("pay/app", "t: \"${vault/db:token}\"");
 
         refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(dangling));
+        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(Map.of("pay/app", "t: \"${vault/password}\"")));
+        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(Map.of("main/a.yml", "spring.config.import: extra.yml")));
         assertThat(apply(Map.of("pay/script", "run: echo ${PATH/old}"))
                         .summary()
                         .getWarningsList())

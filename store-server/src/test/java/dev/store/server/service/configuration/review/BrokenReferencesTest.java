@@ -162,6 +162,17 @@ class BrokenReferencesTest extends ReferringNode {
     }
 
     @Test
+    void anEntryThatStartsToUseASecretIsToldOfItsReaders() {
+        publish("root", yaml(DB, "token: a").setSecret(true), yaml("pay/app", "t: 1"));
+
+        assertThat(publish("carol", yaml("pay/app", USES_TOKEN)))
+                .singleElement()
+                .asString()
+                .startsWith("pay/app starts to use the secret vault/db");
+        assertThat(publish("carol", yaml("pay/app", USES_TOKEN + "\nx: 1"))).isEmpty();
+    }
+
+    @Test
     void aSecretUserIsFoundWithoutShowingItsPlaceholder() {
         publish("root", yaml(DB, "token: b"), yaml("pay/hidden", USES_TOKEN).setSecret(true));
 

@@ -17,6 +17,7 @@ import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.server.testing.TestCluster;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,9 @@ class ReferenceRacesTest {
                 try {
                     assertThat(write.get().getHeader().getRevision()).isLessThan(referred);
                 } catch (ExecutionException e) {
-                    assertThat(GrpcErrors.fromGrpc(e.getCause()).code()).isEqualTo(ErrorCode.APPROVAL_REQUIRED);
+                    assertThat(GrpcErrors.fromGrpc(Objects.requireNonNull(e.getCause()))
+                                    .code())
+                            .isEqualTo(ErrorCode.APPROVAL_REQUIRED);
                 }
             }
 
