@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +45,15 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** The variables that count as applied; null before the first start. */
     private @Nullable Map<String, String> running;
 
+    /** The versions that {@link #running} comes from; empty if it comes from the cache. */
+    private Map<String, EntryFeed.Delivery> runningVersions = Map.of();
+
+    /** The reading of the last {@link #compute}. */
+    private @Nullable Reading lastReading;
+
+    /** Whether that reading holds or uses a canary version. */
+    private boolean canary;
+
     /** The versions of the last {@link #compute}, by entry. */
     private Map<String, EntryFeed.Delivery> versions = Map.of();
 
@@ -77,8 +87,11 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     @Override
     public Map<String, String> compute(Reading reading) {
         Map<String, String> variables = new TreeMap<>();
+        lastReading = reading;
+        canary = false;
         for (String entry : entries) {
             ConfigVersion version = reading.existingEntry(entry);
+            canary |= version.gray() || version.usesGray();
             boolean keepsCase = version.format() == ConfigFormat.DOTENV;
             variables.putAll(Variables.of(entry, Reading.value(version, "").orElse(Map.of()), prefix, keepsCase));
             LoaderVariables.check(entry, variables.keySet(), allowed);
@@ -91,6 +104,13 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
 
     @Override
     public boolean apply(Map<String, String> variables, boolean secret) throws InterruptedException {
+        if (running == null && reaction.lock() != null) {
+            reaction.lock().checkPermission();
+        }
+        if (hasFailedInEarlierRun(variables)) {
+            throw new Rejection(
+                    "the command failed with this canary version in an earlier run; it runs with the old values", "");
+        }
         if (running == null && reaction.check().isImmediate()) {
             // A short command would end this process before its values are saved.
             save(variables, secret);
@@ -99,9 +119,21 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             return false;
         }
         running = variables;
+        runningVersions = versions;
         declined.clear();
         save(variables, secret);
+        if (cache != null) {
+            cache.clearRejection();
+        }
         return true;
+    }
+
+    /** Without other values, a first start has nothing to lose by another attempt. */
+    private boolean hasFailedInEarlierRun(Map<String, String> variables) {
+        return cache != null
+                && !declined.contains(versions)
+                && cache.isRejected(versions)
+                && (running == null ? hasOtherCached(variables) : !variables.equals(running));
     }
 
     private void save(Map<String, String> variables, boolean secret) {
@@ -135,7 +167,20 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     private boolean restartInTurn(Map<String, String> variables, RestartLock lock) throws InterruptedException {
         log.accept("waiting for a permit of " + lock.name() + " to restart the command");
         try (HeldLock permit = lock.acquire().orElse(null)) {
-            return permit != null && start(variables);
+            if (permit == null) {
+                return false;
+            }
+            // The permit can arrive before the subscription has delivered an abort.
+            Reading reading = Objects.requireNonNull(lastReading);
+            if (reading.hasFailedCanary()) {
+                throw new Rejection(
+                        "this canary version has been rejected already; the command keeps the old values", "");
+            }
+            if (!reading.isCurrent()) {
+                lock.inputs().changed();
+                return false;
+            }
+            return start(variables);
         }
     }
 
@@ -185,10 +230,15 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
         Rejection rejection = outcome.and("it runs with the old values again");
         decline();
         failure = rejection;
+        Objects.requireNonNull(lastReading).reject(rejection);
+        if (canary && cache != null) {
+            cache.reject(versions);
+        }
         if (running != null) {
             startUnchecked(running);
             if (reaction.lock() != null) {
-                // The next instance must not stop before this one serves again.
+                // The next instance must not stop before the cluster has the rejection, and this one serves again.
+                reaction.lock().inputs().confirmRejections();
                 supervisor.await(reaction.check());
             }
         } else if (!startFromCache()) {
@@ -204,6 +254,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             if (inputs.rejectCanaries(reason)) {
                 log.accept(reason + ", which rejects its canary version");
                 if (cache != null) {
+                    cache.reject(runningVersions);
                     cache.revert();
                 }
             }

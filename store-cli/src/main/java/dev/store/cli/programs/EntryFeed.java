@@ -19,6 +19,8 @@ import dev.store.api.v1.ConfigGetResponse;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListGraysRequest;
+import dev.store.api.v1.ConfigListGraysResponse;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -155,6 +157,30 @@ final class EntryFeed extends Feed {
                 .exceptionallyCompose(failure -> GrpcErrors.fromGrpc(failure).code() == ErrorCode.CONFIG_NOT_FOUND
                         ? CompletableFuture.completedFuture(ConfigEntry.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /**
+     * Whether the snapshot holds a new canary version with a recorded rejection; false if that is unknown. A release that aborts
+     * after several rejections has not failed before it has them all.
+     */
+    boolean isFailedCanary(Snapshot snapshot) {
+        if (isRunning(snapshot)
+                || snapshot.version(name).filter(ConfigVersion::gray).isEmpty()) {
+            return false;
+        }
+        Calls calls = inputs.client().calls();
+        ConfigListGraysRequest request = ConfigListGraysRequest.newBuilder()
+                .setNamespace(calls.namespace())
+                .setGroup(key().getGroup())
+                .build();
+        long number = delivery(snapshot).number();
+        return calls.repeatable(ConfigGrpc.getListGraysMethod(), request, ConfigListGraysResponse::getHeader)
+                .thenApply(response -> response.getGraysList().stream()
+                        .anyMatch(gray -> gray.getKey().equals(key())
+                                && gray.getVersion() == number
+                                && gray.getRejectedByCount() >= Math.max(1, gray.getAutoAbort())))
+                .exceptionally(unknown -> false)
+                .join();
     }
 
     boolean isRunning(Snapshot snapshot) {

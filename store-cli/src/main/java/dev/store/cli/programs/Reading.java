@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  */
 final class Reading {
     private final Inputs inputs;
+    private final boolean secretInEffect;
     private final Set<Feed> used = new HashSet<>();
 
     /** Includes entries that only earlier readings used, because a template may fail before it reaches a new version. */
@@ -31,8 +32,10 @@ final class Reading {
     private final Map<String, Optional<ConfigVersion>> entries = new HashMap<>();
     private final Map<KeyFeed, SortedMap<String, String>> keys = new HashMap<>();
 
-    Reading(Inputs inputs) {
+    /** @param secretInEffect whether the destination's present state may contain a secret, which a failure could quote */
+    Reading(Inputs inputs, boolean secretInEffect) {
         this.inputs = inputs;
+        this.secretInEffect = secretInEffect;
         inputs.closeIf(Feed::hasEnded);
         for (EntryFeed feed : inputs.entries()) {
             Snapshot snapshot = feed.snapshot();
@@ -126,9 +129,11 @@ final class Reading {
      * half of a publication.
      */
     boolean isConsistent() {
-        if (versions().size() < 2) {
-            return true;
-        }
+        return versions().size() < 2 || isCurrent();
+    }
+
+    /** Asks the cluster whether the versions that were read are still this instance's targets. */
+    boolean isCurrent() {
         Map<EntryFeed, CompletableFuture<Boolean>> current = new HashMap<>();
         snapshots.forEach((feed, snapshot) -> {
             if (used.contains(feed)) {
@@ -136,6 +141,12 @@ final class Reading {
             }
         });
         return current.entrySet().stream().allMatch(asked -> asked.getKey().join(asked.getValue()));
+    }
+
+    /** Whether a new version is a canary that is known to have failed already. */
+    boolean hasFailedCanary() {
+        return snapshots.entrySet().stream()
+                .anyMatch(read -> used.contains(read.getKey()) && read.getKey().isFailedCanary(read.getValue()));
     }
 
     void accept() {
@@ -147,7 +158,8 @@ final class Reading {
     }
 
     /** Rejects the new versions. If there is none, a key or an instance is the cause, and all entries show the failure. */
-    void reject(String reason) {
+    void reject(Rejection rejection) {
+        String reason = rejection.published(secretInEffect || secret());
         boolean anyNew =
                 snapshots.entrySet().stream().anyMatch(read -> !read.getKey().isRunning(read.getValue()));
         snapshots.forEach((feed, snapshot) -> {

@@ -59,14 +59,14 @@ final class Updater<T> {
     void update() throws InterruptedException {
         retryNanos = Math.min(Math.max(FIRST_RETRY_NANOS, 2 * retryNanos), LAST_RETRY_NANOS);
         for (int attempt = 1; ; attempt++) {
-            Reading reading = new Reading(inputs);
+            Reading reading = new Reading(inputs, secretInEffect);
             try {
                 if (apply(reading, attempt == READINGS)) {
                     retryNanos = 0;
                     return;
                 }
             } catch (Rejection e) {
-                reading.reject(e.published(secretInEffect || reading.secret()));
+                reading.reject(e);
                 throw e;
             } finally {
                 inputs.closeIf(

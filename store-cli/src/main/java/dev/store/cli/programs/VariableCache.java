@@ -29,6 +29,10 @@ final class VariableCache {
 
     private final Path directory;
     private final Path file;
+
+    /** Names the versions of the last canary that failed. It is a file of its own, because any key of the other is a variable. */
+    private final Path rejectedFile;
+
     private final boolean keepsSecrets;
     private final Consumer<String> log;
     private boolean warnedOfSecret;
@@ -41,6 +45,7 @@ final class VariableCache {
         this.directory = directory;
         this.file = directory.resolve(
                 "exec-" + UUID.nameUUIDFromBytes(String.join("\n", source).getBytes(StandardCharsets.UTF_8)) + ".json");
+        this.rejectedFile = directory.resolve(file.getFileName() + ".rejected");
         this.keepsSecrets = keepsSecrets;
         this.log = log;
     }
@@ -108,13 +113,51 @@ final class VariableCache {
         }
     }
 
+    /** Records that the command has failed with these versions, for later starts. */
+    void reject(Map<String, EntryFeed.Delivery> versions) {
+        try {
+            PrivateFiles.createDirectory(directory);
+            Files.deleteIfExists(rejectedFile);
+            TargetFile target = new TargetFile(rejectedFile);
+            target.deleteLeftovers();
+            target.writeCandidate(describe(versions), true);
+            target.replaceWithCandidate();
+        } catch (IOException e) {
+            log.accept("cannot write the cache " + rejectedFile + ": " + RenderedFile.describe(e));
+        }
+    }
+
+    boolean isRejected(Map<String, EntryFeed.Delivery> versions) {
+        try {
+            return Files.exists(rejectedFile) && new TargetFile(rejectedFile).has(describe(versions));
+        } catch (IOException e) {
+            log.accept("ignoring the cache " + rejectedFile + ": " + RenderedFile.describe(e));
+            return false;
+        }
+    }
+
+    void clearRejection() {
+        delete(rejectedFile);
+    }
+
+    private static byte[] describe(Map<String, EntryFeed.Delivery> versions) {
+        JsonObject json = new JsonObject();
+        new TreeMap<>(versions)
+                .forEach((entry, version) -> json.addProperty(entry, version.number() + " " + version.resolution()));
+        return json.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void delete(Path path) {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            log.accept("cannot delete the cache " + path + ": " + RenderedFile.describe(e));
+        }
+    }
+
     /** Withdraws the saved variables, and restores those before them if they are known. */
     void revert() {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            log.accept("cannot delete the cache " + file + ": " + RenderedFile.describe(e));
-        }
+        delete(file);
         if (previous != null) {
             write(previous, false);
         }

@@ -3,6 +3,7 @@ package dev.store.e2e.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
+import dev.store.api.configuration.ConfigClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
@@ -18,7 +19,6 @@ import dev.store.harness.Distribution;
 import dev.store.harness.Node;
 import dev.store.harness.SharedCluster;
 import dev.store.harness.StoreCommand;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,7 @@ class AnyProgramIT {
     private final String namespace = "programs-" + UUID.randomUUID();
     private final List<Process> started = new ArrayList<>();
     private StoreClient client;
+    private ConfigClient config;
     private StoreCommand store;
 
     @TempDir
@@ -65,6 +67,7 @@ class AnyProgramIT {
                 .namespace(namespace)
                 .timeout(WAIT)
                 .build();
+        config = client.config();
         store = new StoreCommand(
                 Distribution.find(),
                 directory,
@@ -95,19 +98,25 @@ class AnyProgramIT {
     }
 
     private void publish(String entry, String content) {
-        client.config().publish(yaml(entry, content)).join();
+        config.publish(yaml(entry, content)).join();
     }
 
     private void startCanary(String entry, String content) {
-        client.config()
-                .startGray(yaml(entry, content), GrayRule.instances("i-1"))
-                .join();
+        config.startGray(yaml(entry, content), GrayRule.instances("i-1")).join();
+    }
+
+    private StoreCommand.Result promote(String arguments) {
+        return store.shell("bin/store config gray promote " + arguments);
     }
 
     /** Starts the command as the instance i-1. Arguments are separated by commas. */
     private Process start(String command, String arguments) {
-        File output = directory.resolve(command + ".out").toFile();
-        Process process = store.start(output, (command + ",--as,i-1,--quiet-period,20ms," + arguments).split(",", -1));
+        return launch(command + ",--as,i-1,--quiet-period,20ms," + arguments);
+    }
+
+    private Process launch(String line) {
+        String[] arguments = line.split(",", -1);
+        Process process = store.start(directory.resolve(arguments[0] + ".out").toFile(), arguments);
         started.add(process);
         return process;
     }
@@ -128,7 +137,7 @@ class AnyProgramIT {
     private void awaitStatus(String entry, long running, String failure) {
         Await.until(WAIT, entry + " to run " + running + " with " + failure, () -> {
             Receipts.Subscriber status =
-                    client.config().receipts(entry).join().subscribers().get(0);
+                    config.receipts(entry).join().subscribers().get(0);
             return status.running() == running
                     && status.failure().startsWith(failure)
                     && status.failure().isEmpty() == failure.isEmpty();
@@ -174,7 +183,7 @@ class AnyProgramIT {
         awaitStatus("app/db", 2, "");
         startCanary("app/main", "other: 1");
         awaitStatus("app/main", 1, "template t, line 1, column 3");
-        client.config().abortGray("app/main").join();
+        config.abortGray("app/main").join();
         awaitStatus("app/main", 1, "");
         assertThat(read("file")).isEqualTo(good);
         assertThat(read("reloads")).isEqualTo(reloads);
@@ -194,18 +203,7 @@ class AnyProgramIT {
     @Test
     void aBurstIsCombinedButCannotDelayTheFileForEver() throws IOException {
         Files.writeString(directory.resolve("t"), "${key('a')!0} ${key('b')!0}");
-        started.add(store.start(
-                store.newOutput(),
-                "render",
-                "t",
-                "--to",
-                "file",
-                "--quiet-period",
-                "1h",
-                "--max-delay",
-                "500ms",
-                "--reload",
-                "echo >>reloads"));
+        launch("render,t,--to,file,--quiet-period,1h,--max-delay,500ms,--reload,echo >>reloads");
         awaitFile("file", "0 0");
 
         long start = System.nanoTime();
@@ -227,18 +225,13 @@ class AnyProgramIT {
         publish("app/plain", "mode: good");
 
         exitCodes.forEach((command, code) -> {
-            client.config()
-                    .startGray(yaml("app/plain", "mode: broken"), GrayRule.percent(100), 1)
+            config.startGray(yaml("app/plain", "mode: broken"), GrayRule.percent(100), 1)
                     .join();
             assertThat(store.shell("bin/store " + command).exitCode()).isEqualTo(code);
             Await.until(
                     WAIT,
                     "the abort",
-                    () -> client.config()
-                                    .seenBy("app/plain", Identity.of("i-1"))
-                                    .join()
-                                    .number()
-                            == 1);
+                    () -> config.seenBy("app/plain", Identity.of("i-1")).join().number() == 1);
         });
 
         assertThat(store.shell("bin/store config history app/plain -o json").output())
@@ -257,8 +250,7 @@ class AnyProgramIT {
 
     @Test
     void aCommandGetsLiteralValuesAndTheUsersOwnEnvironment() {
-        client.config()
-                .publish(Draft.of("app/env", "lower='$(echo é) \"x\"'\nMODE=later")
+        config.publish(Draft.of("app/env", "lower='$(echo é) \"x\"'\nMODE=later")
                         .as(ConfigFormat.DOTENV))
                 .join();
 
@@ -278,7 +270,7 @@ class AnyProgramIT {
         startCanary("app/main", settings("broken"));
         awaitStatus("app/main", 1, "the command exited with code 9");
         awaitFile("log", "good one\ngood one\n");
-        client.config().abortGray("app/main").join();
+        config.abortGray("app/main").join();
         awaitStatus("app/main", 1, "");
         publish("app/db", "password: two");
         awaitFile("log", "good one\ngood one\ngood two\n");
@@ -303,13 +295,18 @@ class AnyProgramIT {
 
         assertThat(exec.waitFor()).isEqualTo(9);
         assertThat(store.shell("cat cache/*").output()).contains("good");
-        assertThat(store.shell("bin/store config gray promote app/main --wait 1m")
-                        .output())
+        assertThat(promote("app/main --wait 1m").output())
                 .contains("nothing was promoted; version 2 was rejected by i-1");
+        Process again = start("exec", "--entry,app/main,--restart,--cache-dir,cache,--timeout,1m,--,sh,program");
+        awaitStatus("app/main", 0, "the command failed with this canary version in an earlier run");
+        awaitFile("log", "good one\n");
+        startCanary("app/main", settings("fixed"));
+        awaitFile("log", "good one\nfixed one\n");
+        again.destroy();
+        assertThat(again.waitFor()).isEqualTo(42);
         startCanary("app/main", settings("untested"));
-        assertThat(store.shell("bin/store config gray promote app/main --wait 0s")
-                        .output())
-                .contains("nothing was promoted; no subscriber runs version 3");
+        assertThat(promote("app/main --wait 0s").output())
+                .contains("nothing was promoted; no subscriber runs version 4");
     }
 
     @Test
@@ -319,9 +316,7 @@ class AnyProgramIT {
                 "--entry,app/main,--restart,--min-uptime,0s,--,sh,-c,echo $DB_PASSWORD >>log; until [ -e crash ]; do sleep 0.1; done; exit 9");
         awaitFile("log", "one\n");
         startCanary("app/db", "password: two");
-        assertThat(store.shell("bin/store config gray promote app/db --wait 1m --soak 1s")
-                        .exitCode())
-                .isZero();
+        assertThat(promote("app/db --wait 1m --soak 1s").exitCode()).isZero();
         awaitFile("log", "one\ntwo\n");
 
         startCanary("app/db", "renamed: three");
@@ -332,7 +327,7 @@ class AnyProgramIT {
         Files.createFile(directory.resolve("crash"));
 
         assertThat(exec.waitFor()).isEqualTo(9);
-        assertThat(store.shell("bin/store config gray promote app/db --wait 1m").output())
+        assertThat(promote("app/db --wait 1m").output())
                 .contains("nothing was promoted; version 4 was rejected by i-1");
     }
 
@@ -341,9 +336,7 @@ class AnyProgramIT {
         startCanary("app/main", settings("promoted"));
         Process exec = start(
                 "exec", "--entry,app/main,--cache-dir,cache,--,sh,-c,until [ -e crash ]; do sleep 0.1; done; exit 9");
-        assertThat(store.shell("bin/store config gray promote app/main --wait 2m --soak 0s")
-                        .exitCode())
-                .isZero();
+        assertThat(promote("app/main --wait 2m --soak 0s").exitCode()).isZero();
 
         Files.createFile(directory.resolve("crash"));
 
@@ -375,6 +368,35 @@ class AnyProgramIT {
         Files.createFile(directory.resolve("next"));
         awaitStatus("app/main", 3, "");
         client.locks().lock(turn).join().close();
+    }
+
+    @Test
+    void aRejectionPrecedesTheRecoveryAndStopsTheNextInstance() throws IOException {
+        String options = "--entry,app/main,--restart,--restart-lock,fleet,--ready,! grep bad log || test -e ready,"
+                + "--ready-timeout,1h,--,sh,-c,echo $MODE >>log; [ $MODE = good ] && exec sleep 600";
+        List.of("i-1", "i-2").forEach(id -> launch("exec,--as," + id + "," + options));
+        awaitFile("log", "good\ngood\n");
+        Supplier<String> status = () -> config.receipts("app/main").join().toString();
+        config.startGray(yaml("app/main", "mode: bad"), GrayRule.percent(100)).join();
+        Await.until(WAIT, "the rejection", () -> status.get().contains("exited with code 1"));
+        Files.createFile(directory.resolve("ready"));
+        Await.until(WAIT, "the refusal", () -> status.get().contains("has been rejected already"));
+        assertThat(read("log")).isEqualTo("good\ngood\nbad\ngood\n");
+    }
+
+    @Test
+    void aRoleThatMayNotTakeTheRestartLockFailsAtTheStart() {
+        try (Cluster own = Cluster.start(1, Map.of())) {
+            StoreCommand.Result result = own.command(directory).shell("""
+                    set -e; export STORE_TIMEOUT=60s STORE_CONFIG=contexts.yaml; bin/store config publish app/a.yaml 'a: 1'
+                    echo 'a long password' | bin/store user add root --role administrator --password-stdin
+                    token() { bin/store token create $1 --role $1 -o json | sed -n 's/.*"token": *"\\([^"]*\\)".*/\\1/p'; }
+                    reader=$(token reader); STORE_TOKEN=$(token administrator) bin/store access mode enforce
+                    STORE_TOKEN=$reader bin/store exec --entry app/a.yaml --restart --restart-lock fleet -- true
+                    """, WAIT);
+            assertThat(result.output()).contains("fleet");
+            assertThat(result.exitCode()).isEqualTo(7);
+        }
     }
 
     @Test
