@@ -7,6 +7,7 @@ import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
+import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigSetSchemaRequest;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Sends the steps of a plan in order, directly or as change requests. Each step names the versions that the plan has seen, so it
@@ -89,9 +91,17 @@ final class PlanExecutor {
                     "at least " + progress.done() + " of " + plan.changes().count()
                             + " changes were made or requested before this error: " + e.getMessage(),
                     "Run the command again for a plan of the remaining changes"
-                            + (awaiting.isEmpty() ? "." : ", after the approval of the open requests."),
+                            + (awaiting.isEmpty() ? "." : ", after the approval of the open requests.")
+                            + detached(),
                     ExitCode.UNKNOWN);
         }
+    }
+
+    private String detached() {
+        return plan.changes()
+                .filter(ConfigPlanItem::hasDetachStep)
+                .map(item -> " Until then, the " + PlanPrinter.name(item) + " may be detached.")
+                .collect(Collectors.joining());
     }
 
     /** Fails if steps were left out because they depend on a request. Call it after the result is printed. */

@@ -27,9 +27,9 @@ public final class VersionNumbers {
     /** The number of the next version of an entry. */
     public static long next(@Nullable EntryState state, ClusterIncarnation incarnation) {
         long last = state == null ? 0 : state.record().getLastVersion();
-        boolean restored = (state == null ? 0 : state.modRevision()) < incarnation.firstRevision();
         // Each version uses a revision, so all earlier version numbers are below the incarnation's first revision.
-        return restored ? Math.max(last + 1, incarnation.firstRevision()) : last + 1;
+        // Only the number tells whether the entry has jumped yet, because a canary step also rewrites its record.
+        return Math.max(last + 1, incarnation.firstRevision());
     }
 
     /** The version numbers of an entry after adding its next version. */

@@ -32,7 +32,10 @@ class VersionNumbersTest {
 
         assertThat(next(null, RESTORED)).isEqualTo(50_000_000);
         assertThat(next(state(3, 10), RESTORED)).isEqualTo(50_000_000);
-        assertThat(next(state(500, 50_000_001), RESTORED)).isEqualTo(501);
+        assertThat(next(state(50_000_000, 50_000_001), RESTORED)).isEqualTo(50_000_001);
+        assertThat(next(state(3, 50_000_001), RESTORED))
+                .as("after a canary step, which creates no version")
+                .isEqualTo(50_000_000);
     }
 
     @Test
