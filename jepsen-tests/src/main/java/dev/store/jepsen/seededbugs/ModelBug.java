@@ -141,7 +141,7 @@ enum ModelBug {
     DEAF_SUBSCRIBER(
             "configuration",
             api(
-                    "configuration/ConfigSubscriber",
+                    "configuration/DeliveredVersions",
                     "return \"\";\n        } catch (RuntimeException | Error e) {",
                     "return \"\";\n        } catch (IllegalStateException e) {")),
     /** A service watch delivers no more updates after its listener throws. */
@@ -155,8 +155,8 @@ enum ModelBug {
     DELETED_COMES_BACK(
             "subscriptions",
             api(
-                    "configuration/ConfigSubscriber",
-                    "files.sweep(name -> follows(name) && !delivered.containsKey(name));",
+                    "configuration/DeliveredVersions",
+                    "files.sweep(name -> CacheMarkers.follows(subscription, name) && !hasValue(name));",
                     ""));
 
     private final String module;
