@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,7 +49,7 @@ class EnvironmentsIT {
 
     private final String staging = "n" + NAMESPACES.incrementAndGet();
     private final String production = "n" + NAMESPACES.incrementAndGet();
-    private final InProcessCommand store = new InProcessCommand(home, environment(cluster));
+    private final InProcessCommand store = new InProcessCommand(home, environment());
 
     @BeforeAll
     static void start() throws IOException {
@@ -62,7 +61,7 @@ class EnvironmentsIT {
         anonymous.succeed("user add root --role administrator --password-stdin < "
                 + Files.writeString(home.resolve("password"), "a long password"));
         administrator = token(anonymous, "admin", "administrator");
-        new InProcessCommand(home, environment(cluster)).succeed("access mode enforce");
+        new InProcessCommand(home, environment()).succeed("access mode enforce");
     }
 
     @AfterAll
@@ -70,16 +69,16 @@ class EnvironmentsIT {
         cluster.close();
     }
 
-    private static Map<String, String> environment(Cluster of) {
+    private static Map<String, String> environment() {
         return Map.of(
                 "STORE_ENDPOINTS",
-                of.endpoints(),
+                cluster.endpoints(),
                 "STORE_TIMEOUT",
                 "60s",
                 "HOME",
                 home.toString(),
                 "STORE_TOKEN",
-                of == cluster ? administrator : "");
+                administrator);
     }
 
     private static String token(InProcessCommand creator, String name, String role) {
@@ -164,7 +163,7 @@ class EnvironmentsIT {
         assertThat(store.run("doctor").output()).contains(finding);
         inStaging("gray start pay/a 2 --percent 100 --rejections-from token:admin");
         assertThat(store.run("doctor").output()).doesNotContain(finding);
-        StoreCommand process = new StoreCommand(Distribution.find(), directory, environment(cluster));
+        StoreCommand process = new StoreCommand(Distribution.find(), directory, environment());
         String failing = "bin/store exec --entry pay/a -n " + staging;
 
         assertThat(process.shell(failing + " --as reader" + narrow("read") + " -- true")
@@ -247,33 +246,6 @@ class EnvironmentsIT {
     }
 
     @Test
-    void whileTheFeatureLevelIsHeldAPlanIsSubmittedInTheOlderForm() throws IOException {
-        write("pay/a.yaml", "a: 1");
-        write("web/b.yaml", "b: 1");
-        write(".schemas/web.json", "{}");
-        try (Cluster held = Cluster.start(1, Map.of("cluster.max-feature-level", "10"))) {
-            InProcessCommand anonymous = new InProcessCommand(home, environment(held));
-            String apply =
-                    "config apply " + directory + " --yes --prune --token " + token(anonymous, "ci", "administrator");
-            anonymous.succeed("config approval require pay");
-
-            assertThat(anonymous.succeed(apply))
-                    .contains("applied 2 changes", "request 1 awaits approval: publish pay/a.yaml");
-            assertThat(anonymous.succeed(apply)).contains("request 1 awaits");
-            write("pay/a.yaml", "a: 2");
-            write("web/b.yaml", "b: 2");
-            write(".schemas/web.json", "{\"properties\": {\"b\": {\"const\": 2}}}");
-            assertThat(anonymous.succeed(apply)).contains("-b: 1", "request 1 was withdrawn", "request 2 awaits");
-            write("pay/a.yaml", "a: ${web/b.yaml:b}");
-            anonymous.succeed(apply + " --override first");
-            Files.move(directory.resolve("web/b.yaml"), directory.resolve("web/c.yaml"));
-            write("pay/a.yaml", "a: ${web/c.yaml:b}");
-            assertThat(anonymous.succeed(apply)).contains("awaits approval: delete web/b.yaml");
-            assertThat(anonymous.succeed("config get pay/a.yaml --resolve")).contains("a: 2");
-        }
-    }
-
-    @Test
     void aPlanIsAppliedOnlyWhenConfirmedAndOnlyOnce() throws IOException {
         write("pay/limits.yaml", "max: 1\n");
         assertThat(apply("--dry-run", 8)).contains("create pay/limits.yaml", "+max: 1");
@@ -341,7 +313,7 @@ class EnvironmentsIT {
                         "/dev/null")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        terminal.environment().putAll(environment(cluster));
+        terminal.environment().putAll(environment());
         terminal.environment().put("STORE_TRAINING", "off");
         terminal.environment().remove("CI");
         Process process = terminal.start();
@@ -488,25 +460,6 @@ class EnvironmentsIT {
         apply("--yes", 0);
         store.succeed("config promote " + staging + " " + production + " --yes");
         store.succeed("config compare " + staging + " " + production);
-    }
-
-    @Test
-    @Tag("long")
-    void fiveThousandEntriesAreWrittenOnce() throws IOException {
-        for (int i = 0; i < 5000; i++) {
-            write("g" + i % 50 + "/e" + i + ".yaml", "id: " + i + "\ntext: " + "x".repeat(1000) + "\n");
-        }
-        try (Cluster three = Cluster.start(3, Map.of())) {
-            InProcessCommand command = new InProcessCommand(home, environment(three));
-            long start = System.nanoTime();
-            assertThat(command.succeed("config apply " + directory + " --yes")).contains("store: applied 5000 of 5000");
-            System.out.println("5,000 entries applied in " + Duration.ofNanos(System.nanoTime() - start));
-
-            long revision = three.revision();
-            assertThat(command.succeed("config apply " + directory + " --yes"))
-                    .contains("nothing to change, 5000 unchanged");
-            assertThat(three.revision()).isEqualTo(revision);
-        }
     }
 
     private String apply(String options, int exitCode) {

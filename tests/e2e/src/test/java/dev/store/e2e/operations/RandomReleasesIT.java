@@ -16,7 +16,6 @@ import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.Node;
 import dev.store.harness.StoreCommand;
-import dev.store.seeds.Cases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,9 +159,8 @@ class RandomReleasesIT {
     }
 
     private void step(int number) throws IOException {
-        String namespace = Cases.oneOf(random, NAMESPACES);
-        String kind = Cases.oneOf(
-                random,
+        String namespace = oneOf(NAMESPACES);
+        String kind = oneOf(
                 List.of("apply", "apply", "apply", "promote", "approve", "approve", "rollback", "rotate", "canary"));
         String line = command(kind, namespace);
         boolean kills = number % 14 == 6;
@@ -218,8 +216,8 @@ class RandomReleasesIT {
             case "promote" -> "config promote staging production --prune --yes";
             case "approve" -> "config approval approve " + newestRequest() + " -n production";
             case "rollback" ->
-                "config rollback " + Cases.oneOf(random, List.of("shared/db0.yaml", "shared/db1.yaml", "pay/a.yaml"))
-                        + " " + (1 + random.nextInt(2)) + " --override undo" + in;
+                "config rollback " + oneOf(List.of("shared/db0.yaml", "shared/db1.yaml", "pay/a.yaml")) + " "
+                        + (1 + random.nextInt(2)) + " --override undo" + in;
             default -> {
                 boolean active = as("admin").succeed("config gray list" + in).contains(SECRET);
                 String end = random.nextBoolean() ? "promote " + SECRET + " --override end" : "abort " + SECRET;
@@ -298,7 +296,7 @@ class RandomReleasesIT {
     }
 
     private void requireNoSecretForReaders(String namespace) {
-        String entry = Cases.oneOf(random, List.of(SECRET, "pay/a.yaml", "pay/b.yaml"));
+        String entry = oneOf(List.of(SECRET, "pay/a.yaml", "pay/b.yaml"));
         for (String command : List.of(
                 "config get " + entry + " --resolve -n " + namespace,
                 "config receipts " + entry + " -n " + namespace,
@@ -310,5 +308,9 @@ class RandomReleasesIT {
                     .doesNotContain(MARK);
         }
         assertThat(unprivileged).noneMatch(text -> text.contains(MARK));
+    }
+
+    private <T> T oneOf(List<T> values) {
+        return values.get(random.nextInt(values.size()));
     }
 }

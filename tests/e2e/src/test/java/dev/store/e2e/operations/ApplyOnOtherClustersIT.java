@@ -1,0 +1,83 @@
+package dev.store.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import dev.store.e2e.released.InProcessCommand;
+import dev.store.harness.Cluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code config apply} where one default node does not do: at an older feature level, and on three nodes. */
+class ApplyOnOtherClustersIT {
+    @TempDir
+    Path home;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void whileTheFeatureLevelIsHeldAPlanIsSubmittedInTheOlderForm() throws IOException {
+        write("pay/a.yaml", "a: 1");
+        write("web/b.yaml", "b: 1");
+        write(".schemas/web.json", "{}");
+        try (Cluster held = Cluster.start(1, Map.of("cluster.max-feature-level", "10"))) {
+            InProcessCommand anonymous = commandFor(held);
+            String token = JsonParser.parseString(anonymous.succeed("token create ci --role administrator -o json"))
+                    .getAsJsonObject()
+                    .get("token")
+                    .getAsString();
+            String apply = "config apply " + directory + " --yes --prune --token " + token;
+            anonymous.succeed("config approval require pay");
+
+            assertThat(anonymous.succeed(apply))
+                    .contains("applied 2 changes", "request 1 awaits approval: publish pay/a.yaml");
+            assertThat(anonymous.succeed(apply)).contains("request 1 awaits");
+            write("pay/a.yaml", "a: 2");
+            write("web/b.yaml", "b: 2");
+            write(".schemas/web.json", "{\"properties\": {\"b\": {\"const\": 2}}}");
+            assertThat(anonymous.succeed(apply)).contains("-b: 1", "request 1 was withdrawn", "request 2 awaits");
+            write("pay/a.yaml", "a: ${web/b.yaml:b}");
+            anonymous.succeed(apply + " --override first");
+            Files.move(directory.resolve("web/b.yaml"), directory.resolve("web/c.yaml"));
+            write("pay/a.yaml", "a: ${web/c.yaml:b}");
+            assertThat(anonymous.succeed(apply)).contains("awaits approval: delete web/b.yaml");
+            assertThat(anonymous.succeed("config get pay/a.yaml --resolve")).contains("a: 2");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void fiveThousandEntriesAreWrittenOnce() throws IOException {
+        for (int i = 0; i < 5000; i++) {
+            write("g" + i % 50 + "/e" + i + ".yaml", "id: " + i + "\ntext: " + "x".repeat(1000) + "\n");
+        }
+        try (Cluster three = Cluster.start(3, Map.of())) {
+            InProcessCommand command = commandFor(three);
+            long start = System.nanoTime();
+            assertThat(command.succeed("config apply " + directory + " --yes")).contains("store: applied 5000 of 5000");
+            System.out.println("5,000 entries applied in " + Duration.ofNanos(System.nanoTime() - start));
+
+            long revision = three.revision();
+            assertThat(command.succeed("config apply " + directory + " --yes"))
+                    .contains("nothing to change, 5000 unchanged");
+            assertThat(three.revision()).isEqualTo(revision);
+        }
+    }
+
+    private InProcessCommand commandFor(Cluster cluster) {
+        return new InProcessCommand(
+                home, Map.of("STORE_ENDPOINTS", cluster.endpoints(), "STORE_TIMEOUT", "60s", "HOME", home.toString()));
+    }
+
+    private void write(String path, String content) throws IOException {
+        Files.createDirectories(directory.resolve(path).getParent());
+        Files.writeString(directory.resolve(path), content);
+    }
+}
