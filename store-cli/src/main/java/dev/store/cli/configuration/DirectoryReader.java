@@ -134,6 +134,11 @@ final class DirectoryReader {
                 keep(draft);
                 return;
             }
+            // An export lists its files, and is read whatever they hold.
+            if (FileTree.isLfsPointer(bytes)
+                    && (!manifest.entries().containsKey(path) || tree.paths().contains(".gitattributes"))) {
+                throw FileTree.invalid(path, "a Git LFS pointer (expected: the content; run `git lfs pull`)");
+            }
             contents.add(FileTree.text(path, bytes, Limits.CONFIG_CONTENT_BYTES));
         }
         String files = String.join(" and ", admitted);

@@ -45,6 +45,8 @@ public final class FileTree implements Closeable {
 
     private static final Pattern SUBMODULE_PATH = Pattern.compile("(?m)^[ \\t]*path *= *\"?([^\"\\r\\n]+)");
 
+    private static final ByteString LFS_POINTER = ByteString.copyFromUtf8("version https://git-lfs.github.com/spec/v1");
+
     private interface Content {
         InputStream open() throws IOException;
     }
@@ -54,6 +56,7 @@ public final class FileTree implements Closeable {
     private final NavigableMap<String, Content> files = new TreeMap<>();
     private final NavigableMap<String, String> skipped = new TreeMap<>();
     private final List<String> unfollowedLinks = new ArrayList<>();
+    private final Set<String> directories = new HashSet<>();
     private final Set<String> used = new HashSet<>();
     private final SecretFiles secrets = new SecretFiles();
 
@@ -126,6 +129,7 @@ public final class FileTree implements Closeable {
             skip(path, "a symbolic link that is broken, loops, or leaves the directory");
             unfollowedLinks.add(path);
         } else if (Files.isDirectory(real)) {
+            directories.add(path);
             linksDirectories |= !real.equals(child);
             walk(Stream.concat(chain.stream(), Stream.of(real)).toList(), path + "/");
         } else if (Files.isRegularFile(real)) {
@@ -141,6 +145,7 @@ public final class FileTree implements Closeable {
 
     private void list(ZipFile zip) {
         NavigableMap<String, ZipEntry> entries = new TreeMap<>();
+        List<String> listed = new ArrayList<>();
         zip.stream().forEach(entry -> {
             countFile();
             // Some Windows tools separate with backslashes.
@@ -150,7 +155,9 @@ public final class FileTree implements Closeable {
             }
             if (path.startsWith("__MACOSX/")) {
                 skip("__MACOSX/", "file attributes of macOS");
-            } else if (!path.isEmpty() && !path.endsWith("/") && entries.put(path, entry) != null) {
+            } else if (path.endsWith("/")) {
+                listed.add(path);
+            } else if (!path.isEmpty() && entries.put(path, entry) != null) {
                 throw invalid(path, "is in the archive twice (expected: once)");
             }
         });
@@ -161,6 +168,9 @@ public final class FileTree implements Closeable {
                     "holds a checkout, whose ignored files may be secrets (expected: the directory, or the output of `git archive`)");
         }
         int root = wrapperLength(entries.keySet());
+        listed.stream()
+                .filter(path -> path.length() > root)
+                .forEach(path -> directories.add(path.substring(root, path.length() - 1)));
         entries.forEach((name, entry) -> {
             String path = name.substring(root);
             String hidden = hiddenDirectory(path);
@@ -253,6 +263,11 @@ public final class FileTree implements Closeable {
         return text;
     }
 
+    /** Whether the bytes are what a checkout has in the place of a file that Git LFS has not downloaded. */
+    public static boolean isLfsPointer(ByteString bytes) {
+        return bytes.startsWith(LFS_POINTER);
+    }
+
     /** Like git, takes a file with a NUL for binary. */
     public static boolean isBinary(ByteString bytes) {
         return !isUtf16(bytes) && bytes.toString(StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
@@ -304,18 +319,22 @@ public final class FileTree implements Closeable {
     /** Returns the files and submodules that git has, but this tree lacks. Call it after the files were read. */
     public Set<String> missing() throws IOException {
         Set<String> missing = git == null ? new TreeSet<>() : git.missing();
+        // `git archive` writes an empty directory for a submodule. A part of an archive has no .gitmodules.
+        Set<String> submodules = new HashSet<>(git == null || git.isInCopyWithSubmodules() ? directories : Set.of());
         if (files.containsKey(".gitmodules") && (git == null || !Files.exists(source.resolve(".git")))) {
-            // `git archive` leaves submodules out.
             SUBMODULE_PATH
                     .matcher(head(".gitmodules", 1 << 20).toStringUtf8())
                     .results()
-                    .map(match -> match.group(1).strip())
-                    .filter(path -> hiddenDirectory(path + "/") == null)
-                    .filter(path -> !Objects.requireNonNullElse(files.ceilingKey(path + "/"), "")
-                            .startsWith(path + "/"))
-                    .forEach(missing::add);
+                    .forEach(match -> submodules.add(match.group(1).strip()));
         }
+        submodules.stream()
+                .filter(path -> hiddenDirectory(path + "/") == null && !has(files, path) && !has(skipped, path))
+                .forEach(missing::add);
         return missing;
+    }
+
+    private static boolean has(NavigableMap<String, ?> paths, String directory) {
+        return Objects.requireNonNullElse(paths.ceilingKey(directory + "/"), "").startsWith(directory + "/");
     }
 
     @Override

@@ -43,6 +43,13 @@ public final class WorkingTree {
         return Files.exists(directory.resolve(".git"), LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Whether the directory is in a copy of a repository that has submodules, such as an extracted archive. */
+    boolean isInCopyWithSubmodules() {
+        return Stream.iterate(root, Objects::nonNull, Path::getParent)
+                .takeWhile(directory -> !isRepository(directory))
+                .anyMatch(directory -> Files.exists(directory.resolve(".gitmodules")));
+    }
+
     /** Whether git ignores a file of the directory, or the file that it links to. */
     public boolean ignores(String path) throws IOException {
         Path file = root.resolve(path);

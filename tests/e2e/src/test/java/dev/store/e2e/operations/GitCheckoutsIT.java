@@ -95,6 +95,29 @@ class GitCheckoutsIT {
         assertThat(run(prune + "clone --group web", 0)).contains("1 to delete", "dirty");
     }
 
+    @Test
+    void aPartOfAnArchiveWithoutItsSubmoduleIsNotPruned() throws IOException {
+        write("repo/conf/pay/a", "1");
+        write("repo/conf/web/a", "1");
+        write("repo/.gitmodules", "[submodule \"pay\"]\n\tpath = conf/pay\n\turl = ./pay\n");
+        script("mkdir copy; cd repo; (cd conf/pay; commit); commit; git archive -o ../part.zip HEAD:conf;"
+                + " git archive HEAD | tar -x -C ../copy");
+        String prune = "config apply --prune --yes -n " + namespace + " " + directory + "/";
+        run(prune + "repo/conf", 0);
+
+        for (String source : List.of("part.zip", "copy/conf")) {
+            assertThat(run(prune + source, 2)).contains("not checked out");
+            run(prune + source + " --group web", 0);
+        }
+    }
+
+    @Test
+    void aGitLfsPointerIsNotPublished() throws IOException {
+        write("pay/ca.pem", "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n");
+
+        assertThat(apply("--yes", 2)).contains("pay/ca.pem: a Git LFS pointer");
+    }
+
     private String apply(String options, int exitCode) {
         return run("config apply " + directory + " -n " + namespace + " " + options, exitCode);
     }
