@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 
 /**
  * Finds the values of well-formed content that will not reach a program as they are written. There is one warning for each cause,
@@ -30,6 +31,17 @@ public final class ChangedValues {
 
     private static final Pattern FILE_MODE = Pattern.compile("0o?[0-7]{2,4}");
     private static final Pattern FILE_MODE_KEY = Pattern.compile("(?i)mode|mask|perm|chmod");
+
+    /** A line of TOML whose value is a number with a base, a plus sign or separators. */
+    private static final Pattern TOML_NUMBER =
+            Pattern.compile("[^#=]*+=[ \\t]*+(?:0[xob]|\\+[0-9]|[0-9]++_)[\\w.]*+[ \\t]*+(?:#.*+)?");
+
+    /** A line of properties with a backslash that starts no escape, and is therefore dropped. */
+    private static final Pattern DROPPED_BACKSLASH =
+            Pattern.compile("(?![ \\t]*+[#!]).*?(?<!\\\\)(?:\\\\\\\\)*+\\\\[^\\\\tnrfu=: #!].*+");
+
+    /** What follows the colon of a key whose value YAML has taken for a comment. */
+    private static final Pattern COMMENT_AS_VALUE = Pattern.compile("[ \\t]++#\\S");
 
     /**
      * A warning.
@@ -46,6 +58,8 @@ public final class ChangedValues {
     private final Map<String, List<Integer>> causes = new LinkedHashMap<>();
 
     private String firstNumber = "";
+    private int markedCodePoint;
+    private int markedChar;
 
     private ChangedValues(EntryName name, ConfigEntry version) {
         this.name = name;
@@ -58,6 +72,14 @@ public final class ChangedValues {
         if (ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_YAML
                 && (found.secret || SUSPECT.matcher(found.text).find())) {
             found.scalars();
+        }
+        if (found.secret && ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_TOML) {
+            found.addLines(
+                    TOML_NUMBER,
+                    "TOML reads an unquoted value as a number, so it will not arrive as written; put it in quotes");
+        }
+        if (found.secret && ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_PROPERTIES) {
+            found.addLines(DROPPED_BACKSLASH, "a single backslash will not arrive; write two");
         }
         found.dollars();
         return found.causes.entrySet().stream()
@@ -77,6 +99,15 @@ public final class ChangedValues {
         List<Integer> lines = causes.computeIfAbsent(cause, key -> new ArrayList<>());
         if (lines.size() <= NAMED_LINES && !lines.contains(line)) {
             lines.add(line);
+        }
+    }
+
+    private void addLines(Pattern pattern, String cause) {
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (pattern.matcher(lines.get(i)).matches()) {
+                add(i + 1, cause);
+            }
         }
     }
 
@@ -102,10 +133,16 @@ public final class ChangedValues {
             switch (event.getEventId()) {
                 case Scalar -> {
                     ScalarEvent scalar = (ScalarEvent) event;
+                    int line =
+                            event.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
                     if (open.element().advance()) {
                         key = scalar.getValue();
+                    } else if (secret && scalar.isPlain() && !isExplicit(scalar) && beginsWithIndicator(scalar)) {
+                        add(
+                                line,
+                                "YAML reads a value that begins with !, & or # as a tag, an anchor or a comment, so it will not arrive as written; put it in quotes");
                     } else if (scalar.isPlain() && !isExplicit(scalar) && changes(key, scalar.getValue())) {
-                        add(event.getStartMark().map(mark -> mark.getLine() + 1).orElse(0), advice(scalar.getValue()));
+                        add(line, advice(scalar.getValue()));
                     }
                 }
                 case Alias -> open.element().advance();
@@ -119,6 +156,21 @@ public final class ChangedValues {
                 }
             }
         }
+    }
+
+    private boolean beginsWithIndicator(ScalarEvent scalar) {
+        if (scalar.getTag().isPresent() || !scalar.getValue().isEmpty()) {
+            return scalar.getTag().isPresent();
+        }
+        // Marks count code points, and only move forward.
+        int codePoint = scalar.getEndMark().map(Mark::getIndex).orElse(markedCodePoint);
+        markedChar = text.offsetByCodePoints(markedChar, codePoint - markedCodePoint);
+        markedCodePoint = codePoint;
+        return scalar.getAnchor().isPresent()
+                || COMMENT_AS_VALUE
+                        .matcher(text)
+                        .region(markedChar, text.length())
+                        .lookingAt();
     }
 
     /** Whether a standard tag, such as {@code !!int}, states the type. */

@@ -52,6 +52,40 @@ class ChangedValuesTest {
     }
 
     @Test
+    void aSecretThatBeginsWithAYamlIndicatorIsReported() {
+        for (String value : List.of("!Xy9abc", "!Xy9 abc", "&Xy9abc", "#Xy9abc")) {
+            assertThat(warnings("a", "\uFEFFa: 🔑🔑\r\nnone:\r\npw: " + value + "\r\n", true))
+                    .singleElement()
+                    .asString()
+                    .startsWith("line 3: ")
+                    .doesNotContain("Xy9");
+        }
+        assertThat(warnings("a", "a: &x b\nc: *x\nd: '!e'\nf: # none\ng: #section\n  h: i\nj:", true))
+                .isEmpty();
+    }
+
+    @Test
+    void tomlNumbersAndSingleBackslashesOfSecretsAreReported() {
+        assertThat(warnings(ConfigType.CONFIG_TYPE_TOML, "a = 0x52\nb = +49 # c\nc = 1_000\nd = 10\ne = '0x52'"))
+                .singleElement()
+                .asString()
+                .startsWith("lines 1, 2, 3: ");
+        assertThat(warnings(
+                        ConfigType.CONFIG_TYPE_PROPERTIES,
+                        "a=b\\c\n# \\d\nb=\\\\c\\n\\\n d\nc=\\\\\\d\nd=" + "\\\\".repeat(100_000)))
+                .singleElement()
+                .asString()
+                .startsWith("lines 1, 5: ");
+    }
+
+    private static List<String> warnings(ConfigType type, String secret) {
+        ConfigEntry version = yaml(secret, true).toBuilder().setType(type).build();
+        return ChangedValues.in(new EntryName("default", "g", "a"), version).stream()
+                .map(ChangedValues.Warning::message)
+                .toList();
+    }
+
+    @Test
     void anOrdinaryFileHasNoWarning() {
         String content = """
                 port: 8080
