@@ -640,7 +640,8 @@ type ChangeRequest struct {
 	// The requests of a namespace are numbered from 1.
 	Id    int64               `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	State ChangeRequest_State `protobuf:"varint,2,opt,name=state,proto3,enum=store.v1.ChangeRequest_State" json:"state,omitempty"`
-	// The name of the field of ReviewChange that was set, such as "publish".
+	// The name of the field of ReviewChange that was set, such as "publish". If one of the other writes would make the same
+	// change as `apply`, it is that write's name.
 	Kind    string          `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
 	Targets []*ReviewTarget `protobuf:"bytes,4,rep,name=targets,proto3" json:"targets,omitempty"`
 	// The authenticated principal that submitted the request.
@@ -793,7 +794,7 @@ type ReviewTarget struct {
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	// The newest version when the request was submitted; 0 if the entry did not exist, and for schemas and retention.
 	BaseVersion int64 `protobuf:"varint,3,opt,name=base_version,json=baseVersion,proto3" json:"base_version,omitempty"`
-	// In a request of the kind "apply": true if the target is the schema, and not the entry.
+	// In a request that was submitted with `apply`: true if the target is the schema, and not the entry.
 	Schema bool `protobuf:"varint,4,opt,name=schema,proto3" json:"schema,omitempty"`
 }
 

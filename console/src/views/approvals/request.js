@@ -44,7 +44,8 @@ export function targetTitle(target) {
 /** @param {ChangeRequest} request */
 export function summary({ kind, targets }) {
     const rest = targets.length - NAMES_SHOWN;
-    const names = targets.slice(0, NAMES_SHOWN).map(targetTitle).join(", ");
+    const name = kind === "apply" ? targetTitle : targetName;
+    const names = targets.slice(0, NAMES_SHOWN).map(name).join(", ");
     return `${VERBS[kind] ?? kind} ${names}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 

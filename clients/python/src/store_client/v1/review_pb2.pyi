@@ -277,7 +277,9 @@ class ChangeRequest(google.protobuf.message.Message):
     """The requests of a namespace are numbered from 1."""
     state: global___ChangeRequest.State.ValueType
     kind: builtins.str
-    """The name of the field of ReviewChange that was set, such as "publish"."""
+    """The name of the field of ReviewChange that was set, such as "publish". If one of the other writes would make the same
+    change as `apply`, it is that write's name.
+    """
     @property
     def targets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ReviewTarget]: ...
     requester: builtins.str
@@ -331,7 +333,7 @@ class ReviewTarget(google.protobuf.message.Message):
     base_version: builtins.int
     """The newest version when the request was submitted; 0 if the entry did not exist, and for schemas and retention."""
     schema: builtins.bool
-    """In a request of the kind "apply": true if the target is the schema, and not the entry."""
+    """In a request that was submitted with `apply`: true if the target is the schema, and not the entry."""
     def __init__(
         self,
         *,

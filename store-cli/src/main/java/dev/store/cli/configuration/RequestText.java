@@ -26,8 +26,8 @@ final class RequestText {
     static String change(ChangeRequest request) {
         String named = request.getTargetsList().stream()
                 .limit(NAMED_TARGETS)
-                .map(target ->
-                        (target.getSchema() ? "schema " : "") + new ConfigTarget(target.getGroup(), target.getName()))
+                .map(target -> (target.getSchema() && !request.getKind().endsWith("_schema") ? "schema " : "")
+                        + new ConfigTarget(target.getGroup(), target.getName()))
                 .collect(Collectors.joining(", "));
         int more = request.getTargetsCount() - NAMED_TARGETS;
         return request.getKind().replace('_', ' ') + " " + named + (more > 0 ? " and " + more + " more" : "");

@@ -207,7 +207,7 @@ class EnvironmentsIT {
         store.succeed("config approval require pay -n " + production);
         inStaging("publish free/a 1");
         String promote = "config promote " + staging + " " + production + " --yes";
-        assertThat(store.succeed(promote)).contains("applied 1 change", "request 1 awaits approval: apply pay/a");
+        assertThat(store.succeed(promote)).contains("applied 1 change", "request 1 awaits approval: publish pay/a");
         assertThat(store.succeed(promote + " --override urgent")).contains("applied 1 change");
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Finds the open change requests that a newer plan of the same principal replaces. A pipeline may run many times before the approval. */
 final class EarlierPlans {
-    /** Below feature level 13, a plan's requests have the other kinds, and their comment ends with this mark. */
+    /** Below feature level 13, the comment of a plan's request ends with this mark. */
     private static final Pattern MARKED = Pattern.compile("(?s).*\\[plan \\w+]");
 
     private EarlierPlans() {}
@@ -31,7 +31,8 @@ final class EarlierPlans {
 
     /** The deletion of a schema has no comment, and so no mark. */
     private static boolean isOfPlan(StoredRequest request) {
-        return request.kind().equals("apply")
+        return request.record().getOfPlan()
+                || request.kind().equals("apply")
                 || request.kind().equals("delete_schema")
                 || MARKED.matcher(request.record().getRequest().getComment()).matches();
     }

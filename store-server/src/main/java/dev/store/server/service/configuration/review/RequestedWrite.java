@@ -139,7 +139,18 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
                 : AccessAction.ACCESS_ACTION_MANAGE;
     }
 
+    /** A step of a plan has the kind of the single write that would make the same change, if there is one. */
     String kind() {
+        ConfigApplyRequest step = change.getApply();
+        if (change.hasApply() && step.getDraftsCount() == targets.size()) {
+            return "publish";
+        }
+        if (change.hasApply() && step.getDeletionsCount() == targets.size()) {
+            return "delete";
+        }
+        if (change.hasApply() && targets.size() == 1) {
+            return step.getSchemas(0).getSchema().isEmpty() ? "delete_schema" : "set_schema";
+        }
         return change.getWriteCase().name().toLowerCase(Locale.ROOT);
     }
 

@@ -125,6 +125,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         .setAuthor(write.text("author"))
                         .setComment(write.text("comment")))
                 .addAllRequesterLineage(context.reviewers().lineage(caller.principal()))
+                .setOfPlan(write.change().hasApply())
                 .setFromAddress(caller.address())
                 .setFromInterface(caller.recordedVia());
     }

@@ -135,6 +135,23 @@ class PlanApprovalTest extends OneReviewNode {
     }
 
     @Test
+    void aStepHasTheKindOfTheSingleWriteThatMakesTheSameChange() {
+        PlanCalls.apply(config("alice"), pruning(namespace, source(Map.of("pay/a", "1", "pay/b", "1"))));
+        require("pay");
+
+        Map.of(
+                        "publish", Map.of("pay/a", "2", "pay/b", "2"),
+                        "delete", Map.of("pay/a", "1"),
+                        "set_schema", Map.of("pay/a", "1", "pay/b", "1", "schema pay/c", "{}"),
+                        "apply", Map.of("pay/a", "2"))
+                .forEach((kind, contents) -> assertThat(
+                                replace(plan("alice", contents).steps().get(0))
+                                        .getRequest()
+                                        .getKind())
+                        .isEqualTo(kind));
+    }
+
+    @Test
     void aRequestIsStaleOnceItsSchemaHasChanged() {
         ConfigApplyRequest step = plan("alice", Map.of("pay/a", "a: 1", "schema pay/a", "{}"))
                 .steps()
