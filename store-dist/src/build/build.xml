@@ -28,6 +28,7 @@
       <jvmarg value="-XX:TieredStopAtLevel=1"/>
       <arg file="${staged}/lib/kubernetes"/>
       <arg file="${staged}/lib/cli-templates"/>
+      <arg file="${staged}/lib/cli-certificates"/>
     </java>
     <chmod dir="${staged}/bin" includes="*" perm="755"/>
 
