@@ -36,6 +36,7 @@ import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
 import dev.store.server.service.configuration.subscription.EntryResolver;
+import dev.store.server.service.configuration.subscription.OpenedEntries;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +143,7 @@ final class ConfigReads {
         return new EntryResolver(
                 stored,
                 context.secrets(),
+                new OpenedEntries(),
                 reader,
                 permission -> context.authorizer().require(caller, GET, permission),
                 (name, version) -> context.secrets().audit(caller, GET, name, version));

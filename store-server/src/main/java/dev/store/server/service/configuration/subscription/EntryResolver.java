@@ -1,16 +1,13 @@
 package dev.store.server.service.configuration.subscription;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.format.ConfigTypes;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.canary.CanaryCandidate;
-import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.PlaceholderResolver;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
@@ -23,7 +20,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,11 +31,9 @@ import org.jspecify.annotations.Nullable;
  * versions and permissions, which may be narrower than the author's. It reads from the disk. Not thread-safe.
  */
 public final class EntryResolver {
-    /** The limit on the content of the used entries that stay decrypted and parsed for the next outer entry. */
-    private static final int MAX_OPENED_BYTES = 1 << 20;
-
     private final ConfigKeyspaceReader stored;
     private final Secrets secrets;
+    private final OpenedEntries opened;
     private final CanaryCandidate instance;
     private final Consumer<RequiredPermission> require;
     private final ObjLongConsumer<EntryName> audit;
@@ -48,9 +42,6 @@ public final class EntryResolver {
     private final Map<EntryName, Use> found = new HashMap<>();
 
     private final Set<EntryName> audited = new HashSet<>();
-    private final Map<EntryName, ConfigEntry> opened = new HashMap<>();
-    private final Map<EntryName, Optional<JsonNode>> trees = new HashMap<>();
-    private int openedBytes;
 
     /**
      * @param require throws if the reader lacks a permission
@@ -59,11 +50,13 @@ public final class EntryResolver {
     public EntryResolver(
             ConfigKeyspaceReader stored,
             Secrets secrets,
+            OpenedEntries opened,
             CanaryCandidate instance,
             Consumer<RequiredPermission> require,
             ObjLongConsumer<EntryName> audit) {
         this.stored = stored;
         this.secrets = secrets;
+        this.opened = opened;
         this.instance = instance;
         this.require = require;
         this.audit = audit;
@@ -92,9 +85,9 @@ public final class EntryResolver {
                 other -> {
                     Use use = lookUp(other);
                     uses.add(use);
-                    return use.version() == 0 ? null : open(other);
+                    return use.version() == 0 ? null : opened.open(secrets, stored, other, use.version());
                 },
-                this::tree);
+                other -> opened.tree(secrets, stored, other, lookUp(other).version()));
         ByteString content;
         try {
             content = ByteString.copyFromUtf8(replace.apply(placeholders));
@@ -152,29 +145,6 @@ public final class EntryResolver {
     ConfigEntry load(EntryName name, long number) {
         return stored.findVersion(name, number)
                 .map(version -> secrets.open(stored, name, version))
-                .orElse(null);
-    }
-
-    private ConfigEntry open(EntryName used) {
-        ConfigEntry entry = opened.get(used);
-        if (entry == null) {
-            entry = secrets.open(stored, used, stored.version(used, lookUp(used).version()));
-            openedBytes += entry.getSerializedSize();
-            if (openedBytes > MAX_OPENED_BYTES) {
-                opened.clear();
-                trees.clear();
-                openedBytes = entry.getSerializedSize();
-            }
-            opened.put(used, entry);
-        }
-        return entry;
-    }
-
-    private @Nullable JsonNode tree(EntryName used) {
-        ConfigEntry entry = open(used);
-        return trees.computeIfAbsent(
-                        used,
-                        name -> Optional.ofNullable(ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent())))
                 .orElse(null);
     }
 

@@ -126,8 +126,12 @@ final class ResolvedChanges {
 
     private EntryResolver resolver(ConfigKeyspaceReader stored) {
         return new EntryResolver(
-                stored, context.secrets(), subscriber.instance(), this::require, (name, version) -> context.secrets()
-                        .audit(caller, SubscriberContext.SUBSCRIBE, name, version));
+                stored,
+                context.secrets(),
+                context.resolutions().opened(),
+                subscriber.instance(),
+                this::require,
+                (name, version) -> context.secrets().audit(caller, SubscriberContext.SUBSCRIBE, name, version));
     }
 
     /** The filter counts and audits a denial, because the error does not close the stream. */

@@ -25,6 +25,11 @@ public final class SharedResolutions {
 
     private final SharedMessages<ConfigEntry, Scan> scans = new SharedMessages<>();
     private final SharedMessages<Key, ArrayDeque<Resolution>> results = new SharedMessages<>();
+    private final OpenedEntries opened = new OpenedEntries();
+
+    OpenedEntries opened() {
+        return opened;
+    }
 
     /** Whether a version can be sent to a resolving subscriber as the view holds it. */
     boolean isLiteral(EntryVersion version) {
