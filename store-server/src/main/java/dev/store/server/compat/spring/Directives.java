@@ -25,7 +25,7 @@ final class Directives {
     static final String ON_PROFILE = "spring.config.activate.on-profile";
     static final String ON_CLOUD_PLATFORM = "spring.config.activate.on-cloud-platform";
     static final String CLOUD_PLATFORM = "spring.main.cloud-platform";
-    static final String PROFILES = "spring.profiles";
+    static final String PROFILES = SpringNames.PROFILES;
     static final String ACTIVE = "spring.profiles.active";
     static final String DEFAULT = "spring.profiles.default";
     static final String INCLUDE = "spring.profiles.include";

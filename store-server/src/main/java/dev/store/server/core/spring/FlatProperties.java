@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** Collects the flattened documents of one file, and limits their size, which aliases and long prefixes can multiply. */
-final class FlatProperties {
+public final class FlatProperties {
     /** The name under which Spring Boot stores a document that is not a map. */
-    static final String NOT_A_MAP = "document";
+    public static final String NOT_A_MAP = "document";
 
     private static final long MAX_CHARACTERS = 4L * Limits.CONFIG_TREE_BYTES;
 

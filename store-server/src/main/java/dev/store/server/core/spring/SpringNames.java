@@ -15,6 +15,9 @@ public final class SpringNames {
     /** The property that imports other entries. */
     public static final String IMPORT = "spring.config.import";
 
+    /** The property that Spring Boot has replaced, and refuses. */
+    public static final String PROFILES = "spring.profiles";
+
     private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[\\]]");
     private static final Pattern DOTTED_INDEX = Pattern.compile("\\.\\[?(\\d+)]?$");
 

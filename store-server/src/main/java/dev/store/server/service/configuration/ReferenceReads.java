@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration;
 
+import dev.store.server.service.configuration.reference.ReferenceCheck;
+import java.util.stream.Stream;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigReference;
 import dev.store.api.v1.ConfigReferencesRequest;
@@ -45,11 +47,10 @@ final class ReferenceReads {
         Requests.read(request.getRead());
         return context.records().reads().large(request.getRead(), view -> {
             ReferenceReads read = new ReferenceReads(context, caller, name, view);
-            read.addUses();
+            ReferenceCheck check = context.references().check(caller, view);
+            read.addUses(check);
             read.addUsers();
-            context.references()
-                    .check(caller, view)
-                    .problem(name)
+            check.problem(name)
                     .ifPresent(broken -> read.response.setProblem(broken.message()));
             return read.response
                     .setHeader(context.headers().at(view.revision()))
@@ -59,12 +60,12 @@ final class ReferenceReads {
         });
     }
 
-    private void addUses() {
+    private void addUses(ReferenceCheck check) {
         if (isSecret(name)) {
             response.setUsesWithheld(true);
             return;
         }
-        List<Reference> references = graph.references(name);
+        List<Reference> references = Stream.concat(graph.written(name).stream(), check.references(name, other -> null).stream()).distinct().toList();
         response.setMore(references.size() > Limits.CONFIG_PAGE_ENTRIES);
         references.stream().limit(Limits.CONFIG_PAGE_ENTRIES).forEach(reference -> {
             EntryName target = reference.target();

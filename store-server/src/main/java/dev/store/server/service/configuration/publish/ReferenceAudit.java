@@ -111,7 +111,7 @@ public final class ReferenceAudit {
         }
         return graph.knownReferences(name).stream()
                 .filter(reference -> !rules.covers(reference.target()))
-                .map(reference -> unreviewed(subject, isSecret(name), reference))
+                .map(reference -> unreviewed(subject, isSecret(name) || !isVisible(name, reference), reference))
                 .distinct();
     }
 
@@ -124,6 +124,11 @@ public final class ReferenceAudit {
         return subject + (reference.isImport() ? " imports from " : " has a placeholder into ")
                 + (secret ? "a group" : "group " + reference.target().group())
                 + ", which has no approval rule, so its value can change without approval";
+    }
+
+    /** An import can come from an entry that the caller may not read. */
+    private boolean isVisible(EntryName name, Reference reference) {
+        return graph.written(name).contains(reference) || check.references(name, other -> null).contains(reference);
     }
 
     private boolean isSecret(EntryName name) {

@@ -23,6 +23,7 @@ final class Content {
     private @Nullable List<Reference> references;
     private @Nullable JsonNode tree;
     private boolean parsed;
+    private @Nullable Boolean mayGainImports;
     private @Nullable Content blanked;
 
     Content(EntryName name, ConfigEntry entry) {
@@ -43,6 +44,18 @@ final class Content {
             references = ReferenceScanner.scan(this);
         }
         return references;
+    }
+
+    boolean hasPlaceholders() {
+        return references().stream().anyMatch(reference -> reference.kind() == Reference.Kind.PLACEHOLDER);
+    }
+
+    /** Whether the resolved content can have imports that {@link #references} lacks. */
+    boolean mayGainImports() {
+        if (mayGainImports == null) {
+            mayGainImports = hasPlaceholders() && ReferenceScanner.mayGainImports(this);
+        }
+        return mayGainImports;
     }
 
     @Nullable

@@ -1,5 +1,9 @@
 package dev.store.server.service.configuration.reference;
 
+import dev.store.api.v1.AccessAction;
+import com.google.common.collect.Sets;
+import java.util.function.Predicate;
+import java.util.LinkedHashSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
@@ -95,6 +99,37 @@ public final class ReferenceCheck {
             }
         }
         groups.stream().sorted().forEach(group -> hiddenByLabel(group, proposed).ifPresent(broken::add));
+        broken.addAll(importsOfEmptyGroups(users, proposed, groups));
+        return broken;
+    }
+
+    /**
+     * The Spring starter fails on the import of a group without entries. If the group was empty before, that is only a warning,
+     * because the endpoint serves such an entry, and a later step may fill the group.
+     */
+    private List<BrokenReference> importsOfEmptyGroups(
+            Set<EntryName> users, Map<EntryName, ConfigEntry> proposed, Set<EntryName> filled) {
+        Map<EntryName, Boolean> empty = new HashMap<>();
+        Predicate<EntryName> isEmpty = group -> !filled.contains(group)
+                && permissions.allows(ConfigPermissions.permission(AccessAction.ACCESS_ACTION_READ, group))
+                && stored.firstEntry(group, name -> !proposed.containsKey(name)).isEmpty();
+        List<BrokenReference> broken = new ArrayList<>();
+        for (EntryName user : new TreeSet<>(Sets.union(users, proposed.keySet()))) {
+            references(user, proposed::get).stream()
+                    .filter(reference -> reference.kind() == Reference.Kind.IMPORT && reference.isPattern())
+                    .map(reference -> reference.target().wholeGroup())
+                    .filter(group -> empty.computeIfAbsent(group, isEmpty::test))
+                    .filter(group -> proposed.containsKey(user) || stored.hasEntries(group))
+                    .map(group -> new BrokenReference(
+                            user,
+                            mayRead(user)
+                                    ? user + UNRESOLVED + ": " + SpringNames.IMPORT
+                                            + ": a group without entries (expected: an entry in it, or the prefix optional:)"
+                                    : UNREADABLE + UNRESOLVED,
+                            stored.hasEntries(group)))
+                    .max(Comparator.comparing(BrokenReference::certain))
+                    .ifPresent(broken::add);
+        }
         return broken;
     }
 
@@ -275,10 +310,19 @@ public final class ReferenceCheck {
         return used;
     }
 
-    /** The references of one entry in a state. */
+    /** The references of one entry in a state, with the imports from those placeholders that the caller can resolve. */
     public List<Reference> references(EntryName name, Function<EntryName, @Nullable ConfigEntry> proposed) {
         Content content = content(name, proposed);
-        return content == null ? List.of() : content.references();
+        if (content == null) {
+            return List.of();
+        }
+        Set<Reference> all = new LinkedHashSet<>(content.references());
+        try {
+            all.addAll(Resolution.resolvedImports(content, stored, permissions, proposed, false, ownDrafts));
+        } catch (StoreException e) {
+            var unused = Resolution.unknown(e);
+        }
+        return List.copyOf(all);
     }
 
     /** The stored entries that refer to an entry, transitively. */

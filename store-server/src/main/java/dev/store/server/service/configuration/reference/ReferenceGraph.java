@@ -1,5 +1,9 @@
 package dev.store.server.service.configuration.reference;
 
+import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
+import dev.store.raft.access.PermissionSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.service.configuration.request.EntryName;
@@ -27,6 +31,9 @@ public final class ReferenceGraph {
     private final StoredContents stored;
     private final Supplier<ReferenceIndex> source;
     private @Nullable ReferenceIndex index;
+
+    /** The imports of the entries that this read has resolved. */
+    private final Map<EntryName, List<Reference>> resolved = new HashMap<>();
 
     /** @param source waits until the index includes the revision of the read */
     ReferenceGraph(StoredContents stored, Supplier<ReferenceIndex> source) {
@@ -60,8 +67,44 @@ public final class ReferenceGraph {
         return stored.hasEntries(group);
     }
 
-    /** The references of an entry. Fails with {@code NOT_READY} if this member cannot decrypt it. */
+    /**
+     * The references of an entry, with the imports that its placeholders bring in. Fails with {@code NOT_READY} if this member
+     * cannot decrypt what they depend on.
+     */
     public List<Reference> references(EntryName name) {
+        List<Reference> indexed = indexed(name);
+        if (!indexed.contains(marker(name.namespace()))) {
+            return indexed;
+        }
+        return Stream.concat(written(name).stream(), resolved.computeIfAbsent(name, this::resolveImports).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The references in the entry's own content. Unlike the others, they reveal nothing about the content of their targets. */
+    public List<Reference> written(EntryName name) {
+        return indexed(name).stream()
+                .filter(reference -> reference.kind() != Reference.Kind.RESOLVED_IMPORTS)
+                .toList();
+    }
+
+    private static Reference marker(String namespace) {
+        return new Reference(new EntryName(namespace, Reference.ANY, Reference.ANY), Reference.Kind.RESOLVED_IMPORTS);
+    }
+
+    private List<Reference> resolveImports(EntryName name) {
+        return stored.withoutGuard(() -> versions(name)
+                .flatMap(content -> Stream.of(false, true)
+                        .filter(canaries -> !canaries || stored.sawCanary())
+                        .flatMap(canaries -> Resolution.resolvedImports(content, stored, PermissionSet.ALL, other -> null, canaries, false).stream()))
+                .toList());
+    }
+
+    private Stream<Content> versions(EntryName name) {
+        return Stream.of(stored.newest(name), stored.canary(name)).filter(Objects::nonNull);
+    }
+
+    private List<Reference> indexed(EntryName name) {
         ReferenceIndex.Node node = index().node(name);
         if (node == null) {
             return List.of();
@@ -71,9 +114,10 @@ public final class ReferenceGraph {
         if (current && known != null) {
             return known;
         }
-        List<Reference> found = stored.withoutGuard(() -> Stream.of(stored.newest(name), stored.canary(name))
-                .filter(Objects::nonNull)
-                .flatMap(content -> content.references().stream())
+        List<Reference> found = stored.withoutGuard(() -> versions(name)
+                .flatMap(content -> Stream.concat(
+                        content.references().stream(),
+                        content.mayGainImports() ? Stream.of(marker(name.namespace())) : Stream.empty()))
                 .distinct()
                 .toList());
         if (current) {
@@ -82,15 +126,19 @@ public final class ReferenceGraph {
         return found;
     }
 
-    /** Like {@link #references}, but an entry that this member cannot decrypt has none. */
+    /** Like {@link #references}, but without those that depend on an entry that this member cannot decrypt. */
     public List<Reference> knownReferences(EntryName name) {
+        return ifDecrypted(() -> references(name)).or(() -> ifDecrypted(() -> written(name))).orElse(List.of());
+    }
+
+    private Optional<List<Reference>> ifDecrypted(Supplier<List<Reference>> references) {
         try {
-            return references(name);
+            return Optional.of(references.get());
         } catch (StoreException e) {
             if (e.code() != ErrorCode.NOT_READY || index == null) {
                 throw e;
             }
-            return List.of();
+            return Optional.empty();
         }
     }
 
@@ -101,7 +149,7 @@ public final class ReferenceGraph {
             return users;
         }
         List<EntryName> keys = targets.stream()
-                .flatMap(target -> Stream.of(target, target.wholeGroup()))
+                .flatMap(target -> Stream.of(target, target.wholeGroup(), marker(target.namespace()).indexKey()))
                 .distinct()
                 .toList();
         List<EntryName> unscanned = index().candidates(keys.get(0).namespace(), keys, users);

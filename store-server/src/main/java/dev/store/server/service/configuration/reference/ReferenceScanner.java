@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.reference;
 
+import dev.store.server.core.spring.FlatProperties;
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
@@ -64,8 +66,15 @@ final class ReferenceScanner {
             scanner.addPlaceholders(tree, Collections.newSetFromMap(new IdentityHashMap<>()));
         }
         if (MAY_IMPORT.matcher(text).find()) {
-            scanner.addImports(content, text.startsWith("\uFEFF") ? text.substring(1) : text);
+            scanner.addImports(content);
         }
+        return List.copyOf(scanner.found);
+    }
+
+    /** The imports of resolved content. */
+    static List<Reference> imports(Content resolved) {
+        ReferenceScanner scanner = new ReferenceScanner(resolved.name());
+        scanner.addImports(resolved);
         return List.copyOf(scanner.found);
     }
 
@@ -73,8 +82,7 @@ final class ReferenceScanner {
     static List<Reference> computedImports(Content resolved) {
         ReferenceScanner scanner = new ReferenceScanner(resolved.name());
         scanner.properties = new HashMap<>();
-        String text = resolved.entry().getContent().toStringUtf8();
-        scanner.addImports(resolved, text.startsWith("\uFEFF") ? text.substring(1) : text);
+        scanner.addImports(resolved);
         return List.copyOf(scanner.found);
     }
 
@@ -110,11 +118,13 @@ final class ReferenceScanner {
         }
     }
 
-    private void addImports(Content content, String text) {
+    /** The properties that Spring reads; null if it cannot read the content. */
+    private static @Nullable List<Map<String, Property>> documents(Content content) {
+        String marked = content.entry().getContent().toStringUtf8();
+        String text = marked.startsWith("\uFEFF") ? marked.substring(1) : marked;
         BiConsumer<String, Property> none = (property, value) -> {};
-        List<Map<String, Property>> documents;
         try {
-            documents = switch (ConfigTypes.of(content.entry())) {
+            return switch (ConfigTypes.of(content.entry())) {
                 case CONFIG_TYPE_YAML -> SpringYaml.read(text, none);
                 case CONFIG_TYPE_PROPERTIES -> SpringProperties.read(text, none);
                 case CONFIG_TYPE_JSON -> SpringJson.read(text, none);
@@ -125,9 +135,47 @@ final class ReferenceScanner {
                 case CONFIG_TYPE_TEXT, CONFIG_TYPE_XML, UNRECOGNIZED -> List.of();
             };
         } catch (UnreadableFileException e) {
-            // Spring cannot read the entry, so it imports nothing.
-            return;
+            return null;
         }
+    }
+
+    /** Whether Spring refuses to load resolved content. */
+    static boolean isRejectedBySpring(Content resolved) {
+        List<Map<String, Property>> documents = documents(resolved);
+        return documents == null
+                || documents.stream()
+                        .flatMap(document -> document.keySet().stream())
+                        .filter(key -> key.regionMatches(true, 0, "spring", 0, 6))
+                        .map(SpringNames::uniform)
+                        .anyMatch(key -> key.equals(SpringNames.PROFILES) || key.equals(SpringNames.PROFILES + "[0]"));
+    }
+
+    /**
+     * Whether a placeholder stands where its value can become an import. Values are escaped for their position, so a placeholder
+     * below any other key cannot.
+     */
+    static boolean mayGainImports(Content content) {
+        List<Map<String, Property>> documents = documents(content);
+        return documents == null
+                || documents.stream()
+                        .flatMap(document -> document.entrySet().stream())
+                        .anyMatch(property -> mayBecomeImport(property.getKey(), property.getValue()));
+    }
+
+    private static boolean mayBecomeImport(String key, Property value) {
+        int placeholder = key.indexOf("${");
+        if (placeholder < 0 && !value.text().contains("${")) {
+            return false;
+        }
+        String known = SpringNames.uniform(placeholder < 0 ? key : key.substring(0, placeholder));
+        return key.equals(FlatProperties.NOT_A_MAP)
+                || SpringNames.IMPORT.startsWith(known)
+                || known.startsWith(SpringNames.IMPORT);
+    }
+
+    private void addImports(Content content) {
+        // An entry that Spring cannot read imports nothing.
+        List<Map<String, Property>> documents = Objects.requireNonNullElse(documents(content), List.of());
         Map<String, String> own = properties;
         if (own != null) {
             documents.forEach(document -> document.forEach((key, value) -> own.putIfAbsent(key, value.text())));
@@ -161,7 +209,8 @@ final class ReferenceScanner {
         if (location.text().contains("${")) {
             addComputedImport(location.text().replaceFirst("^optional:(\\./)?|^\\./", ""));
         } else if (location.kind() == ImportLocation.Kind.APPLICATION) {
-            add(location.group(), Reference.ANY, Kind.OPTIONAL_IMPORT);
+            boolean required = !location.optional() && !location.group().equals(name.group()) && !location.text().equals("store:");
+            add(location.group(), Reference.ANY, required ? Kind.IMPORT : Kind.OPTIONAL_IMPORT);
         } else if (NAME.matcher(location.name()).matches()) {
             add(location.group(), location.name(), location.isRequired() ? Kind.IMPORT : Kind.OPTIONAL_IMPORT);
             location.keys(List.of(), "-" + Reference.ANY)

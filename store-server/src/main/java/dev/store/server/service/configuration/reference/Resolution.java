@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.reference;
 
+import java.util.Optional;
+import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -80,26 +82,48 @@ final class Resolution {
         return new Resolution(stored, permissions, proposed, canaries, ownDrafts).failures(content);
     }
 
+    /**
+     * The imports of an entry as the Spring endpoint reads it, with its placeholders resolved; none if they do not resolve. Fails
+     * with {@code PERMISSION_DENIED} or {@code NOT_READY} if the result is unknown.
+     */
+    static List<Reference> resolvedImports(
+            Content content,
+            StoredContents stored,
+            PermissionSet permissions,
+            Function<EntryName, @Nullable ConfigEntry> proposed,
+            boolean canaries,
+            boolean ownDrafts) {
+        try {
+            return content.mayGainImports()
+                    ? ReferenceScanner.imports(
+                            new Resolution(stored, permissions, proposed, canaries, ownDrafts).resolved(content))
+                    : List.of();
+        } catch (StoreException e) {
+            if (!isUnresolved(e)) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
     private List<Failure> failures(Content content) {
         imported.add(content.name());
         List<Failure> failures = new ArrayList<>(placeholderFailures(content));
-        for (Reference reference : content.references()) {
-            if (reference.isImport() && !reference.isPattern() && !imported.contains(reference.target())) {
-                String reason = importFailure(reference);
+        for (Reference reference : imports(content)) {
+            String reason = reference.isImport() && !reference.isPattern() && !imported.contains(reference.target())
+                    ? importFailure(reference)
+                    : null;
+            if (reason != null) {
                 String group = content.name().group();
-                if (reason != null) {
-                    boolean certain = group.equals(SpringNames.DEFAULT_GROUP)
-                            || SpringNames.DEFAULT_LABELS.contains(group)
-                            || !group.equals(reference.target().group());
-                    failures.add(new Failure(reference.target().toString(), reason, null, certain));
-                }
+                boolean certain = group.equals(SpringNames.DEFAULT_GROUP)
+                        || SpringNames.DEFAULT_LABELS.contains(group)
+                        || !group.equals(reference.target().group());
+                // A name that the entry does not spell out may come from a secret.
+                String shown = content.references().contains(reference)
+                        ? reason
+                        : SpringNames.IMPORT + ": a location from a placeholder (expected: one that names a usable entry)";
+                failures.add(new Failure(reference.target().toString(), shown, null, certain));
             }
-        }
-        if (failures.isEmpty() && hasBrokenComputedImport(content)) {
-            // The name may come from a secret.
-            String reason =
-                    SpringNames.IMPORT + ": a location with a placeholder (expected: one that names a usable entry)";
-            failures.add(new Failure(SpringNames.IMPORT, reason, null, true));
         }
         if (content.entry().getSecret()) {
             failures.replaceAll(failure -> new Failure(
@@ -111,29 +135,29 @@ final class Resolution {
         return failures;
     }
 
-    private boolean hasBrokenComputedImport(Content content) {
-        if (content.references().stream()
-                .noneMatch(reference -> reference.target().name().equals(Reference.ANY))) {
-            return false;
+    /** The written references, and the imports that result from placeholders of Store and of Spring. */
+    private Set<Reference> imports(Content content) {
+        Set<Reference> all = new LinkedHashSet<>(content.references());
+        if (content.mayGainImports()
+                || all.stream().anyMatch(reference -> reference.target().name().equals(Reference.ANY))) {
+            resolvedIfKnown(content).map(ReferenceScanner::computedImports).ifPresent(all::addAll);
         }
-        String resolved;
+        return all;
+    }
+
+    private Optional<Content> resolvedIfKnown(Content content) {
         try {
-            resolved = resolve(
-                    content.name(),
-                    ConfigTypes.of(content.entry()),
-                    content.entry().getContent().toStringUtf8());
+            return Optional.of(resolved(content));
         } catch (StoreException e) {
             var unused = isUnresolved(e) ? e : unknown(e);
-            return false;
+            return Optional.empty();
         }
-        ConfigEntry entry = content.entry().toBuilder()
-                .setContent(ByteString.copyFromUtf8(resolved))
-                .build();
-        return ReferenceScanner.computedImports(new Content(content.name(), entry)).stream()
-                .filter(reference -> reference.kind() == Reference.Kind.IMPORT)
-                .filter(reference ->
-                        !content.references().contains(reference) && !imported.contains(reference.target()))
-                .anyMatch(reference -> importFailure(reference) != null);
+    }
+
+    private Content resolved(Content content) {
+        ConfigEntry entry = content.entry();
+        String text = resolve(content.name(), ConfigTypes.of(entry), entry.getContent().toStringUtf8());
+        return new Content(content.name(), entry.toBuilder().setContent(ByteString.copyFromUtf8(text)).build());
     }
 
     private List<Failure> placeholderFailures(Content content) {
@@ -211,13 +235,16 @@ final class Resolution {
         if (type == ConfigType.CONFIG_TYPE_TEXT || type == ConfigType.CONFIG_TYPE_XML) {
             return subject + " (expected: an entry of type yaml, properties, json, toml, ini or dotenv)";
         }
+        if (!isHidden(target) && resolvedIfKnown(target).filter(ReferenceScanner::isRejectedBySpring).isPresent()) {
+            return subject + " (expected: an entry that Spring can read, without " + SpringNames.PROFILES + ")";
+        }
         return imported.size() > MAX_IMPORTS || failures(target).isEmpty()
                 ? null
                 : subject + " (expected: an entry that can be resolved)";
     }
 
     /** Returns a failure that leaves the result unknown, and throws any other. */
-    private static StoreException unknown(StoreException failure) {
+    static StoreException unknown(StoreException failure) {
         if (failure.code() != ErrorCode.PERMISSION_DENIED && failure.code() != ErrorCode.NOT_READY) {
             throw failure;
         }

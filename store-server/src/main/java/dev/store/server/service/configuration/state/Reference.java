@@ -18,7 +18,9 @@ public record Reference(EntryName target, Kind kind) {
         IMPORT,
         OPTIONAL_IMPORT,
         /** A Spring import whose group depends on a placeholder, so that it can reach any entry. */
-        COMPUTED_IMPORT
+        COMPUTED_IMPORT,
+        /** Only in the index: marks an entry whose imports depend on other entries, so that each read must resolve it. */
+        RESOLVED_IMPORTS
     }
 
     public boolean isPattern() {

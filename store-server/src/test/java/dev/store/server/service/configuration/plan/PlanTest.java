@@ -268,4 +268,27 @@ class PlanTest extends OneNode {
                 .addAllDrafts(source(many("1", Map.of())).getDraftsList())
                 .build()));
     }
+
+    @Test
+    void aPlanKeepsWhatSpringImportsLoadable() {
+        Map<String, String> kept = Map.of(
+                "spring/parts", "s: {config: {import: 'store:o/x.yml'}}",
+                "spring/shop.yml", "spring: ${spring/parts:s}",
+                "spring/web.yml", "spring.config.import: store:team/");
+        apply(with(kept, Map.of("o/x.yml", "a: 1", "team/web.yml", "a: 1")));
+
+        for (Map<String, String> others : List.of(
+                Map.of("team/web.yml", "a: 1"),
+                Map.of("o/x.yml", "a: 1"),
+                Map.of("o/x.yml", "spring.profiles: a", "team/web.yml", "a: 1"))) {
+            refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(with(kept, others)));
+        }
+        assertThat(apply(with(kept, Map.of("o/x.yml", "a: 2", "team/other.yml", "a: 1"))).summary().getWarningsList()).isEmpty();
+    }
+
+    private static Map<String, String> with(Map<String, String> some, Map<String, String> others) {
+        Map<String, String> all = new HashMap<>(some);
+        all.putAll(others);
+        return all;
+    }
 }

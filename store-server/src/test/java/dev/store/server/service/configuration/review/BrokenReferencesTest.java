@@ -144,6 +144,21 @@ class BrokenReferencesTest extends ReferringNode {
     }
 
     @Test
+    void anImportFromAPlaceholderIsTrackedButNotShownWithoutReveal() {
+        publish(
+                "root",
+                yaml("o/x.yml", "a: 1"),
+                text("parts/whole", "spring.config.import: store:o/x.yml").setSecret(true),
+                yaml("spring/shop.yml", "${parts/whole}"));
+
+        assertThat(references("root", "o/x.yml").getUsedByList()).extracting(ConfigUser::getKey).containsExactly(key("spring/shop.yml"));
+        assertThat(references("root", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("parts", "o");
+        assertThat(references("carol", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("parts");
+        assertThat(subjects(config("root").delete(deletion("o/x.yml")).getWarningsList())).containsExactly("spring/shop.yml");
+        assertThat(subjects(own(report("root").getBrokenList()))).containsExactly("spring/shop.yml");
+    }
+
+    @Test
     void theFirstEntryOfALabelsGroupIsToldWhatItHides() {
         publish("root", yaml("spring/shop.yml", "limit: 100"));
 

@@ -134,6 +134,25 @@ class ReviewedReferencesTest extends ReferringNode {
     }
 
     @Test
+    void aRuleCoversTheImportsThatPlaceholdersBringIn() {
+        publish(
+                "carol",
+                yaml("spring/parts", "{s: {config: {import: 'optional:store:o/a.yml'}}, key: import}"),
+                yaml("spring/config", "import: optional:store:o/b.yml"),
+                text("parts/whole", "spring.config.import: optional:store:o/c.yml"),
+                yaml("spring/a.yml", "spring: ${spring/parts:s}"),
+                yaml("spring/b.yml", "spring.config: ${spring/config}"),
+                yaml("spring/c.yml", "${parts/whole}"),
+                yaml("spring/d.yml", "spring.config.${spring/parts:key}: optional:store:o/d.yml"));
+        require("spring");
+        assertCovered("o/a.yml", "o/b.yml", "o/c.yml", "o/d.yml");
+
+        publish("carol", text("parts/whole", "spring.config.import: optional:store:o/e.yml"));
+        assertCovered("o/e.yml");
+        assertFree("o/c.yml");
+    }
+
+    @Test
     void theManagerOfOneGroupCannotBlockTheWritesOfAnother() {
         access.role("team", grant("pay/", AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_MANAGE))
                 .token("erin", "team");
