@@ -1,5 +1,7 @@
 package dev.store.cli.configuration;
 
+import java.util.function.Predicate;
+import java.util.TreeMap;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
@@ -81,6 +83,9 @@ final class ConfigApply extends PlanCommand {
     /** The paths that git has but the source lacks, and that may hold selected entries. */
     private List<String> missing = List.of();
 
+    /** The empty directories that may be missing submodules, each with a test of whether a deleted item may belong there. */
+    private final Map<String, Predicate<ConfigPlanItem>> emptyDirectories = new TreeMap<>();
+
     private Map<String, String> ignoredSchemas = Map.of();
 
     ConfigApply(Context context) {
@@ -105,6 +110,7 @@ final class ConfigApply extends PlanCommand {
             boolean spring = layout == Layout.spring
                     || !searchPaths.isEmpty()
                     || (layout == Layout.auto && SpringRepository.isRecognized(tree.paths()));
+            List<String> empty = tree.emptyDirectories();
             DirectoryReader reader = new DirectoryReader(tree, selection.secrets);
             ConfigSet set = reader.read(spring ? new SpringRepository(searchPaths) : null);
             misplaced = tree.skipped().keySet().stream()
@@ -112,6 +118,7 @@ final class ConfigApply extends PlanCommand {
                             && !WorkingTree.IGNORED.equals(tree.skipped().get(path))
                             && CONFIGURATION_FILE.matcher(path).matches())
                     .toList();
+            empty.forEach(path -> emptyDirectories.put(path, mayHold(tree, path, spring)));
             ignoredSchemas = reader.ignoredSchemas();
             Set<String> absent = tree.missing();
             requireMetadata(absent);
@@ -130,6 +137,16 @@ final class ConfigApply extends PlanCommand {
                     (spring ? "Spring Config repository " : "") + directory + (git == null ? "" : " (" + origin + ")");
             return new Source(set, title, origin, groups, tree.skipped(), tree.unfollowedLinks());
         }
+    }
+
+    /** A directory holds the entries of its group, unless the layout, a link or the metadata gives its files other names. */
+    private static Predicate<ConfigPlanItem> mayHold(FileTree tree, String path, boolean spring) {
+        String top = path.split("/", 2)[0];
+        boolean anyGroup = spring
+                || tree.linksDirectories()
+                || tree.skipped().keySet().stream().anyMatch(listed -> listed.startsWith(path + "/"));
+        return item -> anyGroup
+                || (item.getSchema() ? top.equals(FileTree.SCHEMAS) : top.equals(item.getKey().getGroup()));
     }
 
     private static void requireMetadata(Set<String> absent) {
@@ -167,6 +184,14 @@ final class ConfigApply extends PlanCommand {
                     missing.get(0),
                     "is in the commit but not checked out, so --prune could delete its entries" + COMPLETE);
         }
+        emptyDirectories.forEach((path, holds) -> {
+            if (plan.changes().filter(item -> item.getAction() == ConfigPlanItem.Action.ACTION_DELETE).anyMatch(holds)) {
+                throw FileTree.invalid(
+                        path + "/",
+                        "is empty, like a submodule that is not checked out, so --prune could delete its entries"
+                                + " (expected: its files, or a source without this directory)");
+            }
+        });
         ignoredSchemas.forEach((name, file) -> {
             if (plan.changes().anyMatch(item -> PlanPrinter.name(item).equals("schema " + name))) {
                 throw FileTree.invalid(

@@ -1,5 +1,6 @@
 package dev.store.cli.layouts;
 
+import java.util.Map;
 import com.google.protobuf.ByteString;
 import dev.store.api.text.Utf8Text;
 import java.io.Closeable;
@@ -38,6 +39,7 @@ public final class FileTree implements Closeable {
     static final int MAX_FILES = 100_000;
     static final int MAX_DEPTH = 16;
     public static final long MAX_BYTES = 256L << 20;
+    private static final int MAX_GIT_FILE_BYTES = 1 << 20;
 
     /** Files whose place shows where the root of an archive is. */
     private static final Pattern ROOT_MARKER =
@@ -63,6 +65,7 @@ public final class FileTree implements Closeable {
     /** Null for an archive. */
     private final @Nullable WorkingTree git;
 
+    private Set<String> ignoredInArchive = Set.of();
     private boolean linksDirectories;
     private int visited;
     private long bytesRead;
@@ -92,7 +95,8 @@ public final class FileTree implements Closeable {
         FileTree tree = new FileTree(source, archive);
         try {
             tree.list(archive);
-        } catch (RuntimeException e) {
+            tree.readIgnoreFiles();
+        } catch (IOException | RuntimeException e) {
             archive.close();
             throw e;
         }
@@ -180,6 +184,22 @@ public final class FileTree implements Closeable {
                 skip(hidden, "a hidden directory");
             }
         });
+    }
+
+    private void readIgnoreFiles() throws IOException {
+        Map<String, ByteString> rules = new TreeMap<>();
+        for (String path : files.keySet()) {
+            if (("/" + path).endsWith("/" + IgnoreFiles.NAME)) {
+                ByteString content = head(path, MAX_GIT_FILE_BYTES);
+                if (content.size() > MAX_GIT_FILE_BYTES || path.startsWith("/")) {
+                    throw invalid(path, "cannot be read (expected: a relative path, and at most " + MAX_GIT_FILE_BYTES + " bytes)");
+                }
+                rules.put(path, content);
+            }
+        }
+        if (!rules.isEmpty()) {
+            ignoredInArchive = IgnoreFiles.inArchive(rules, files.keySet());
+        }
     }
 
     /** An archive of a directory has that directory's name before every path. */
@@ -305,25 +325,23 @@ public final class FileTree implements Closeable {
 
     /** Returns whether a file may become a secret, or plain text. If it may not, it is marked as skipped. */
     public boolean admit(String path, boolean secret) throws IOException {
-        if (git == null) {
-            return true;
-        }
-        if (!secret && git.ignores(path)) {
+        if (!secret && (git == null ? ignoredInArchive.contains(path) : git.ignores(path))) {
             skip(path, WorkingTree.IGNORED);
             return false;
         }
-        secrets.add(source.resolve(path), secret);
+        if (git != null) {
+ secrets.add(source.resolve(path), secret);
+}
         return true;
     }
 
     /** Returns the files and submodules that git has, but this tree lacks. Call it after the files were read. */
     public Set<String> missing() throws IOException {
         Set<String> missing = git == null ? new TreeSet<>() : git.missing();
-        // `git archive` writes an empty directory for a submodule. A part of an archive has no .gitmodules.
-        Set<String> submodules = new HashSet<>(git == null || git.isInCopyWithSubmodules() ? directories : Set.of());
+        Set<String> submodules = new HashSet<>();
         if (files.containsKey(".gitmodules") && (git == null || !Files.exists(source.resolve(".git")))) {
             SUBMODULE_PATH
-                    .matcher(head(".gitmodules", 1 << 20).toStringUtf8())
+                    .matcher(head(".gitmodules", MAX_GIT_FILE_BYTES).toStringUtf8())
                     .results()
                     .forEach(match -> submodules.add(match.group(1).strip()));
         }
@@ -331,6 +349,18 @@ public final class FileTree implements Closeable {
                 .filter(path -> hiddenDirectory(path + "/") == null && !has(files, path) && !has(skipped, path))
                 .forEach(missing::add);
         return missing;
+    }
+
+    /**
+     * Returns the directories that may be missing submodules: `git archive` writes an empty directory for one, and a part of an
+     * archive has no .gitmodules. Call it before the files are read.
+     */
+    public List<String> emptyDirectories() {
+        return directories.stream()
+                .filter(path -> hiddenDirectory(path + "/") == null && !has(files, path) && !has(skipped, path))
+                .filter(path -> git == null || git.isInCopyWithSubmodules())
+                .sorted()
+                .toList();
     }
 
     private static boolean has(NavigableMap<String, ?> paths, String directory) {

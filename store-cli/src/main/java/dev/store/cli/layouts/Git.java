@@ -1,5 +1,6 @@
 package dev.store.cli.layouts;
 
+import java.lang.ProcessBuilder.Redirect;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
@@ -23,20 +24,24 @@ final class Git {
 
     /** Returns the items of an output that is separated by NUL. */
     static List<String> list(Path directory, String... arguments) {
-        return Stream.of(run(directory, 0, arguments).split("\0"))
+        return items(run(directory, 0, Redirect.PIPE, List.of(arguments)));
+    }
+
+    static List<String> items(String output) {
+        return Stream.of(output.split("\0"))
                 .filter(item -> !item.isEmpty())
                 .toList();
     }
 
     /** Runs a query that exits with 1 if it finds nothing, and then returns the empty string. */
     static String find(Path directory, String... arguments) {
-        return run(directory, 1, arguments).strip();
+        return run(directory, 1, Redirect.PIPE, List.of(arguments)).strip();
     }
 
-    private static String run(Path directory, int highestCode, String... arguments) {
+    static String run(Path directory, int highestCode, Redirect input, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of("git", "--no-optional-locks", "-c", "core.fsmonitor=false"));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectInput(input);
         // In a git hook these name the hook's repository, which need not be that of the directory.
         builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
         builder.environment().put("GIT_DISCOVERY_ACROSS_FILESYSTEM", "1");
@@ -75,9 +80,10 @@ final class Git {
     private static LocalFailure failure(Path directory, String reason) {
         return new LocalFailure(
                 "LOCAL_FAILURE",
-                (directory + " is in a repository, but git cannot tell which files it ignores: " + reason)
+                ("git cannot tell which files it ignores in " + directory + ": " + reason)
                         .replaceAll("\\p{Cc}", "?"),
-                "Nothing was changed. Make `git status` work there, or use the output of `git archive`. If another user"
+                "Nothing was changed. A source with a repository or a .gitignore needs git. Install it, or make a copy"
+                        + " with only the files to publish, and without .git and .gitignore. If another user"
                         + " owns the checkout, run `git config --global --add safe.directory PATH`.",
                 ExitCode.FAILED);
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Git's view of a directory: the ignored files, the missing files and the commit. The nearest repository decides about each
- * file, which covers submodules and nested clones. Git runs only where there is a repository.
+ * file, which covers submodules and nested clones. Git runs only where there is a repository or a {@code .gitignore}.
  */
 public final class WorkingTree {
     /** Why a file is skipped. An ignored file is often a decrypted secret. */
@@ -28,6 +28,9 @@ public final class WorkingTree {
 
     /** The ignored files, relative to each directory in which git was asked. */
     private final Map<Path, Set<String>> ignored = new HashMap<>();
+
+    /** The ignored files that no repository decides about, relative to the root; null until they are needed. */
+    private @Nullable Set<String> ignoredInCopy;
 
     public WorkingTree(Path directory) throws IOException {
         root = directory.toRealPath();
@@ -56,17 +59,31 @@ public final class WorkingTree {
         return isIgnored(file.toRealPath()) || isIgnored(file);
     }
 
-    private boolean isIgnored(Path file) {
-        return repository(Objects.requireNonNull(file.getParent()))
-                .map(top -> root.startsWith(top) && file.startsWith(root) ? root : top)
-                .filter(scope -> ignored.computeIfAbsent(scope, this::listIgnored)
-                        .contains(scope.relativize(file).toString()))
-                .isPresent();
+    private boolean isIgnored(Path file) throws IOException {
+        Path directory = Objects.requireNonNull(file.getParent());
+        Path top = repository(directory).orElse(null);
+        if (top == null) {
+            return file.startsWith(root)
+                    ? IgnoreFiles.applyTo(directory) && ignoredInCopy().contains(root.relativize(file).toString())
+                    : IgnoreFiles.applyTo(directory) && IgnoreFiles.inDirectory(directory).contains(String.valueOf(file.getFileName()));
+        }
+        Path scope = root.startsWith(top) && file.startsWith(root) ? root : top;
+        if (!ignored.containsKey(scope)) {
+            ignored.put(scope, listIgnored(scope));
+        }
+        return Objects.requireNonNull(ignored.get(scope)).contains(scope.relativize(file).toString());
     }
 
-    private Set<String> listIgnored(Path directory) {
+    private Set<String> ignoredInCopy() throws IOException {
+        if (ignoredInCopy == null) {
+            ignoredInCopy = IgnoreFiles.inDirectory(root);
+        }
+        return ignoredInCopy;
+    }
+
+    private Set<String> listIgnored(Path directory) throws IOException {
         return directory.equals(root) && isGenerated()
-                ? Set.of()
+                ? ignoredInCopy()
                 : Set.copyOf(Git.list(directory, "ls-files", "-z", "--others", "--ignored", "--exclude-standard"));
     }
 

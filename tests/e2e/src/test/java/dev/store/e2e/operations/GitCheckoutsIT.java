@@ -112,6 +112,34 @@ class GitCheckoutsIT {
     }
 
     @Test
+    void ignoreFilesCountWithoutARepository() throws IOException {
+        write("copy/.gitignore", "above");
+        write("copy/conf/.gitignore", "db.*\n!db.txt\nlocal/");
+        write("copy/conf/pay/db.txt", "public");
+        for (String file : List.of("pay/db.yaml", "local/a")) {
+            write("copy/conf/" + file, "decrypted");
+        }
+        script("cd copy/conf; python3 -m zipfile -c ../../conf.zip .gitignore pay local; echo decrypted >pay/above; cd ../..;"
+                + " mkdir -p repo/build; cp -a copy repo/build; cd repo; echo build >.gitignore; commit");
+        for (String source : List.of("conf.zip", "copy/conf", "repo/build/copy/conf")) {
+            assertThat(run("config apply --dry-run -n " + namespace + " " + directory.resolve(source), 8))
+                    .contains("1 to create", "pay/db.yaml: git ignores it")
+                    .doesNotContain("decrypted");
+        }
+        config("import " + directory.resolve("copy/conf"));
+        assertThat(config("list")).contains("db.txt").doesNotContain("db.yaml", "above", "local");
+    }
+
+    @Test
+    void anEmptyDirectoryOfAnArchiveProtectsOnlyItsGroup() throws IOException {
+        write("pay/a", "1");
+        write("pay/b", "1");
+        apply("--yes", 0);
+        script("rm pay/b; mkdir logs; python3 -m zipfile -c conf.zip pay logs");
+        assertThat(config("apply --prune --yes " + directory.resolve("conf.zip"))).contains("1 to delete");
+    }
+
+    @Test
     void aGitLfsPointerIsNotPublished() throws IOException {
         write("pay/ca.pem", "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n");
 
