@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import java.util.function.UnaryOperator;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanItem;
@@ -23,6 +24,11 @@ record ChangePlan(
      * @param changes the number of items that it completes
      */
     record Step(ReviewChange write, ConfigPlanStep kind, int changes) {}
+
+    ChangePlan withWrites(UnaryOperator<ReviewChange> form) {
+        List<Step> formed = steps.stream().map(step -> new Step(form.apply(step.write), step.kind, step.changes)).toList();
+        return new ChangePlan(id, revision, items, unchanged, formed, warnings);
+    }
 
     /** The changed entries and schemas. */
     Stream<ConfigPlanItem> changes() {

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import java.util.function.UnaryOperator;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -133,9 +134,7 @@ final class ConfigImport extends CallCommand {
                 .setOverride(!review.isRequest())
                 .build();
         return new PlanClient(context, new ConfigNamespace(client, namespace(), ""), source.build(), options, template)
-                .fromServer()
-                .map(this::releases)
-                .orElseGet(() -> forOlderMembers(client, drafts, template));
+                .plan(this::releases, form -> forOlderMembers(client, drafts, template, form));
     }
 
     private Releases releases(ChangePlan plan) {
@@ -157,13 +156,13 @@ final class ConfigImport extends CallCommand {
         return copy.build();
     }
 
-    private Releases forOlderMembers(BlockingClient client, List<ConfigDraft> drafts, ConfigApplyRequest template) {
+    private Releases forOlderMembers(BlockingClient client, List<ConfigDraft> drafts, ConfigApplyRequest template, UnaryOperator<ReviewChange> form) {
         List<ReviewChange> writes = new ArrayList<>();
         List<ConfigOutcome> outcomes = new ArrayList<>();
         long revision = 0;
         for (List<ConfigDraft> batch : OlderMembers.batches(drafts, Limits.CONFIG_RELEASE_ENTRIES)) {
             ConfigPublishRequest.Builder request = OlderMembers.publish(namespace(), template, batch);
-            writes.add(ReviewChange.newBuilder().setPublish(request).build());
+            writes.add(form.apply(ReviewChange.newBuilder().setPublish(request).build()));
             ConfigPublishResponse response = client.unary(
                     ConfigMethods.publish(), request.setDryRun(true).build());
             ContentWarnings.fromServer(context, response.getWarningsList());

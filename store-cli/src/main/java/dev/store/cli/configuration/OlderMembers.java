@@ -39,7 +39,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Makes a plan with the calls of version 0.3.0, for a cluster whose upgrade is not complete. It uses the server's comparison,
+ * Makes a plan with the calls of version 0.3.0, for older members, or a source that is too large for a member. It uses the server's comparison,
  * validates by dry runs, and writes the schemas, the entries and the deletions separately. It does not check references.
  */
 final class OlderMembers {

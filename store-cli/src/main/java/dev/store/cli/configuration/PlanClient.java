@@ -1,5 +1,7 @@
 package dev.store.cli.configuration;
 
+import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
@@ -57,35 +59,51 @@ record PlanClient(
 
     /** Makes the plan, with the calls of earlier versions if the cluster cannot. */
     ChangePlan plan() {
-        return fromServer().orElseGet(() -> new OlderMembers(this).plan());
+        return plan(plan -> plan, form -> new OlderMembers(this).plan().withWrites(form));
     }
 
-    /** Empty if no member can make this plan. */
-    Optional<ChangePlan> fromServer() {
+    /** @param otherwise plans if no member can, and must pass each of its writes through the given function */
+    <T> T plan(Function<ChangePlan, T> fromServer, Function<UnaryOperator<ReviewChange>, T> otherwise) {
         while (true) {
             try {
-                return Optional.of(exchange());
+                return fromServer.apply(exchange());
             } catch (StoreException e) {
-                if (e.code() != ErrorCode.UNIMPLEMENTED && e.code() != ErrorCode.RESULT_TOO_LARGE) {
+                boolean tooLarge = e.code() == ErrorCode.RESULT_TOO_LARGE;
+                if (e.code() != ErrorCode.UNIMPLEMENTED && !tooLarge) {
                     throw e;
                 }
                 if (!target.client().skipMember()) {
                     warnUnchecked(e);
-                    return Optional.empty();
+                    return otherwise.apply(tooLarge ? this::checked : UnaryOperator.identity());
                 }
             }
         }
     }
 
+    /** A member that cannot hold the whole source still refuses each step that breaks a reference. */
+    private ReviewChange checked(ReviewChange write) {
+        if (!write.hasPublish() && !write.hasDelete()) {
+            return write;
+        }
+        return ReviewChange.newBuilder()
+                .setApply(template.toBuilder()
+                        .setNamespace(target.name())
+                        .addAllDrafts(write.getPublish().getDraftsList())
+                        .addAllDeletions(write.getDelete().getDeletionsList()))
+                .build();
+    }
+
     private void warnUnchecked(StoreException cause) {
-        boolean matters = options.getPrune()
-                || source.getDraftsList().stream()
-                        .anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"));
-        if (matters && options.getMode() != ConfigPlanRequest.Mode.MODE_COMPARE) {
-            String why = cause.code() == ErrorCode.UNIMPLEMENTED
-                    ? "the members are of an earlier version"
-                    : String.valueOf(cause.getMessage());
-            ContentWarnings.fromServer(context, List.of("references are not checked: " + why));
+        if (options.getMode() == ConfigPlanRequest.Mode.MODE_COMPARE) {
+            return;
+        }
+        if (cause.code() == ErrorCode.RESULT_TOO_LARGE) {
+            ContentWarnings.fromServer(
+                    context, List.of("references are checked only when each step is written: " + cause.getMessage()));
+        } else if (options.getPrune()
+                || source.getDraftsList().stream().anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"))) {
+            ContentWarnings.fromServer(
+                    context, List.of("references are not checked: the members are of an earlier version"));
         }
     }
 

@@ -53,6 +53,26 @@ class ApplyOnOtherClustersIT {
     }
 
     @Test
+    void aSourceThatIsTooLargeForAMemberBreaksNoReference() throws IOException {
+        write("sh/db.yaml", "a: 1");
+        write("pay/app.yaml", "x: ${sh/db.yaml:a}");
+        try (Cluster one = Cluster.start(1, Map.of())) {
+            InProcessCommand command = commandFor(one);
+            String apply = "config apply " + directory + " --yes --prune";
+            command.succeed(apply);
+            for (int i = 0; i < 80; i++) {
+                write("big/e" + i, "x".repeat(900_000));
+            }
+            Files.delete(directory.resolve("sh/db.yaml"));
+            assertThat(command.run(apply).output()).contains("only when each step is written", "would break references");
+            write("sh/db.yaml", "b: 1");
+            assertThat(command.run("config import " + directory).output()).contains("would break references");
+            assertThat(command.succeed("config get pay/app.yaml --resolve")).contains("x: 1");
+            command.succeed(apply + " --force");
+        }
+    }
+
+    @Test
     @Tag("long")
     void fiveThousandEntriesAreWrittenOnce() throws IOException {
         for (int i = 0; i < 5000; i++) {
