@@ -1,5 +1,8 @@
 package dev.store.server.core.quota;
 
+import dev.store.server.core.records.ConfigHeads;
+import java.util.stream.Collectors;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
@@ -58,6 +61,27 @@ final class QuotaExemptions {
         return deleted > 0
                 && puts.size() == 2 * deleted
                 && puts.stream().noneMatch(put -> kind(put) == RecordKind.CONFIG_GRAY);
+    }
+
+    /** The group and the name of each configuration entry that some operations delete, and that is then archived. */
+    static Set<List<String>> deletedEntries(List<TxnOp> operations) {
+        return operations.stream()
+                .filter(operation -> operation.hasPut() && kind(operation.getPut()) == RecordKind.CONFIG)
+                .map(TxnOp::getPut)
+                .filter(put -> {
+                    ConfigRecord head = parse(ConfigRecord.parser(), put.getValue());
+                    return head.getExpires() && !ConfigHeads.isLive(head);
+                })
+                .map(put -> RecordKey.parts(put.getKey(), 2))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether an operation writes the head record or a version of one of some entries. */
+    static boolean writesOneOf(TxnOp operation, Set<List<String>> entries) {
+        return !entries.isEmpty()
+                && operation.hasPut()
+                && (kind(operation.getPut()) == RecordKind.CONFIG || kind(operation.getPut()) == RecordKind.CONFIG_VERSION)
+                && entries.contains(RecordKey.parts(operation.getPut().getKey(), 2));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.store.server.core.quota;
 
+import dev.store.api.v1.TxnOp;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ImportLimit;
@@ -139,6 +140,30 @@ public final class Quotas implements AppliedListener {
                 .thenCompose(view ->
                         reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
                 .thenAccept(tenant::requireRoom);
+    }
+
+    /** Whether a namespace has a quota of keys or bytes. */
+    public boolean limitsStorage(String namespace) {
+        Tenant tenant = tenants.get(namespace);
+        return tenant != null && (tenant.quota().getKeys() > 0 || tenant.quota().getBytes() > 0);
+    }
+
+    /** Fails if the quota would refuse one of some transactions of records, which write different keys and run in order. It blocks. */
+    public void requireRoom(String namespace, List<List<TxnOp>> transactions, KeyspaceView view) {
+        Tenant tenant = tenants.get(namespace);
+        if (tenant == null) {
+            return;
+        }
+        StorageUsage sum = StorageUsage.NONE;
+        StorageUsage peak = StorageUsage.NONE;
+        for (List<TxnOp> operations : transactions) {
+            StorageUsage effect = UsageGrowth.effect(namespace, operations, view);
+            sum = sum.plus(effect);
+            // A limit is checked only for a transaction that adds to it.
+            peak = peak.max(new StorageUsage(effect.keys() > 0 ? sum.keys() : 0, effect.bytes() > 0 ? sum.bytes() : 0));
+            sum = sum.plus(UsageGrowth.revived(namespace, operations, view));
+        }
+        tenant.requireRoom(peak);
     }
 
     /** The quotas of a namespace that an import of this size counts against. */

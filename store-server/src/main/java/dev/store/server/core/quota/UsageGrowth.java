@@ -1,5 +1,8 @@
 package dev.store.server.core.quota;
 
+import dev.store.api.v1.KeySelector;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.Put;
@@ -59,7 +62,16 @@ final class UsageGrowth {
 
     private void addBranch(List<TxnOp> operations) {
         Branch branch = new Branch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Set<List<String>> deleted = isOfRecords() ? QuotaExemptions.deletedEntries(operations) : Set.of();
+        // A deleted entry is archived right after the transaction, and then counts neither with its history nor its last version.
+        for (List<String> entry : deleted) {
+            branch.deletes.add(records(RecordKind.CONFIG, entry));
+            branch.deletes.add(records(RecordKind.CONFIG_VERSION, entry));
+        }
         for (TxnOp operation : operations) {
+            if (QuotaExemptions.writesOneOf(operation, deleted)) {
+                continue;
+            }
             if (operation.hasDelete()) {
                 branch.deletes.add(operation.getDelete());
             } else {
@@ -67,6 +79,12 @@ final class UsageGrowth {
             }
         }
         branches.add(branch);
+    }
+
+    private static Delete records(RecordKind kind, List<String> entry) {
+        return Delete.newBuilder()
+                .setKeys(KeySelector.newBuilder().setPrefix(RecordKey.of(kind, entry.get(0), entry.get(1))))
+                .build();
     }
 
     private void addPuts(TxnOp operation, List<Put> puts) {
@@ -126,6 +144,33 @@ final class UsageGrowth {
             most = most.max(afterDeletions(sum, branch.deletes, view));
         }
         return most;
+    }
+
+    /** What a transaction of records adds if its conditions hold. Unlike {@link #net}, it can be negative. */
+    static StorageUsage effect(String namespace, List<TxnOp> operations, KeyspaceView view) {
+        UsageGrowth growth = new UsageGrowth(namespace, Command.newBuilder().setArea(Area.AREA_RECORDS).build());
+        growth.addBranch(operations);
+        Branch branch = growth.branches.get(0);
+        StorageUsage sum = StorageUsage.NONE;
+        for (Put put : branch.puts) {
+            sum = sum.plus(growth.net(put, view));
+        }
+        // The deletions are credited until they make up for what is added, which they never do for this amount.
+        StorageUsage ample = new StorageUsage(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
+        return growth.afterDeletions(sum.plus(ample), branch.deletes, view).minus(ample);
+    }
+
+    /** The histories of deleted entries that count again after a transaction of records, because it brings their names back. */
+    static StorageUsage revived(String namespace, List<TxnOp> operations, KeyspaceView view) {
+        StorageUsage sum = StorageUsage.NONE;
+        for (TxnOp operation : operations) {
+            ByteString key = operation.getDelete().getKeys().getKey();
+            if (key.startsWith(RecordKey.of(RecordKind.CONFIG_DELETED))) {
+                ByteString scoped = Scope.records(namespace).key(key);
+                sum = sum.minus(StorageUsage.of(scoped, view.get(scoped, 0).orElse(null)));
+            }
+        }
+        return sum;
     }
 
     private StorageUsage net(Put put, KeyspaceView view) {

@@ -194,7 +194,7 @@ public final class ConfigModule implements ServerModule {
     }
 
     private PlanService openPlans(ServerContext serverContext, ConfigContext context) {
-        PlanService opened = new PlanService(context);
+        PlanService opened = new PlanService(context, serverContext.quotas());
         serverContext.threads().every(Duration.ofSeconds(10), "plan-expiry", opened::expire);
         plans = opened;
         return opened;

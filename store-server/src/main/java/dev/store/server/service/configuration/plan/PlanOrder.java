@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.plan;
 
+import dev.store.api.v1.TxnOp;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -41,7 +42,8 @@ final class PlanOrder {
     /** The changes of the last step. */
     private final List<Change> last = new ArrayList<>();
 
-    PlanOrder(String namespace, PlanSource source, List<ConfigPlanItem> items, Predicate<EntryName> needsApproval) {
+    /** @param deletionsFirst whether deletions come as early as they can, to make room in a quota */
+    PlanOrder(String namespace, PlanSource source, List<ConfigPlanItem> items, Predicate<EntryName> needsApproval, boolean deletionsFirst) {
         this.items = items;
         for (ConfigPlanItem item : items) {
             Change change = null;
@@ -53,7 +55,7 @@ final class PlanOrder {
             ofItems.add(change);
         }
         // An interrupted plan should rather have too much than too little.
-        changes.sort(Comparator.comparing(change -> change.item.getAction() == Action.ACTION_DELETE));
+        changes.sort(Comparator.comparing(change -> (change.item.getAction() == Action.ACTION_DELETE) != deletionsFirst));
     }
 
     private static int bytes(PlanSource source, ConfigPlanItem item) {
@@ -67,7 +69,7 @@ final class PlanOrder {
      * @param prerequisites null for a plan that was not validated
      * @param force whether references may break between two steps
      */
-    List<ConfigPlanStep> steps(@Nullable Prerequisites prerequisites, boolean force) {
+    PlanOrder divide(@Nullable Prerequisites prerequisites, boolean force) {
         boolean uniform =
                 changes.stream().map(change -> change.needsApproval).distinct().count() == 1;
         if (prerequisites != null && !(uniform && fit(changes))) {
@@ -89,6 +91,10 @@ final class PlanOrder {
                             fit(set) ? Stream.of(set) : Objects.requireNonNull(partsOfFirst.get(set.get(0))).stream())
                     .forEach(set -> add(set, reviewed));
         }
+        return this;
+    }
+
+    List<ConfigPlanStep> steps() {
         return steps.stream().map(ConfigPlanStep.Builder::build).toList();
     }
 
@@ -160,6 +166,16 @@ final class PlanOrder {
         return set.size() == 1
                 || (set.size() <= Limits.CONFIG_STEP_CHANGES
                         && set.stream().mapToLong(change -> change.bytes).sum() <= PlanSteps.REQUEST_BYTES);
+    }
+
+    /** Divides the writes of {@code Release.writes} among the steps. */
+    List<List<TxnOp>> transactions(Map<Boolean, Map<EntryName, List<TxnOp>>> writes) {
+        List<List<TxnOp>> transactions = new ArrayList<>();
+        steps.forEach(step -> transactions.add(new ArrayList<>()));
+        ofItems.stream().filter(Objects::nonNull).forEach(change -> transactions
+                .get(change.step)
+                .addAll(writes.getOrDefault(change.item.getSchema(), Map.of()).getOrDefault(change.name, List.of())));
+        return transactions;
     }
 
     /** The items with their steps and new version numbers. */

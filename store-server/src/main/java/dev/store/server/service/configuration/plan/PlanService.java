@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.plan;
 
+import dev.store.server.core.quota.Quotas;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -31,12 +32,14 @@ public final class PlanService implements AutoCloseable {
             .build();
 
     private final ConfigContext context;
+    private final Quotas quotas;
     private final BulkReads bulk;
     private final Uploads uploads = new Uploads(HeapScale.cacheBytes(), System::nanoTime);
     /** A large plan computes for many seconds, so it must not hold a thread that ordinary reads need. */
     private final ReadPool planners = new ReadPool(2, 32);
 
-    public PlanService(ConfigContext context) {
+    public PlanService(ConfigContext context, Quotas quotas) {
+        this.quotas = quotas;
         this.context = context;
         this.bulk = new BulkReads(context.records().reads());
     }
@@ -51,7 +54,7 @@ public final class PlanService implements AutoCloseable {
                 .build();
         Uploads.Key key = new Uploads.Key(caller.principal(), caller.namespace(), options);
         Uploads.Progress progress = uploads.advance(
-                key, request, parts -> planners.submit(() -> new Planner(context, caller, options, parts).plan()));
+                key, request, parts -> planners.submit(() -> new Planner(context, quotas, caller, options, parts).plan()));
         CompletableFuture<MadePlan> plan = progress.plan();
         if (plan == null) {
             return CompletableFuture.completedFuture(

@@ -1,5 +1,8 @@
 package dev.store.server.service.configuration.plan;
 
+import dev.store.server.core.quota.Quotas;
+import java.util.function.Function;
+import dev.store.api.v1.TxnOp;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanComparison;
@@ -38,13 +41,15 @@ final class Planner {
     private static final String METHOD = ConfigGrpc.getPlanMethod().getFullMethodName();
 
     private final ConfigContext context;
+    private final Quotas quotas;
     private final Caller caller;
     private final ConfigPlanRequest options;
     private final boolean draftsOnly;
     private final PlanSource source;
     private final ConfigPlanResponse.Builder summary = ConfigPlanResponse.newBuilder();
 
-    Planner(ConfigContext context, Caller caller, ConfigPlanRequest options, List<ConfigSource> parts) {
+    Planner(ConfigContext context, Quotas quotas, Caller caller, ConfigPlanRequest options, List<ConfigSource> parts) {
+        this.quotas = quotas;
         this.context = context;
         this.caller = caller;
         this.options = options;
@@ -123,10 +128,15 @@ final class Planner {
             Predicate<EntryName> ruled = options.getRequest() || options.getOverride()
                     ? name -> options.getRequest()
                     : context.approvalRules(view, caller.namespace())::covers;
-            PlanOrder order = new PlanOrder(caller.namespace(), source, items, ruled);
-            Prerequisites prerequisites =
-                    new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
-            List<ConfigPlanStep> steps = order.steps(release == null ? null : prerequisites, options.getForce());
+            Prerequisites prerequisites = release == null
+                    ? null
+                    : new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
+            Function<Boolean, PlanOrder> orders = deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst)
+                    .divide(prerequisites, options.getForce());
+            PlanOrder order = release != null && quotas.limitsStorage(caller.namespace())
+                    ? withinQuota(orders, release.writes(view), view)
+                    : orders.apply(false);
+            List<ConfigPlanStep> steps = order.steps();
             summary.addAllSteps(steps);
             if (release != null) {
                 summary.addAllWarnings(release.warnings());
@@ -135,6 +145,22 @@ final class Planner {
                     && !context.plans().isReached().join());
             return order.items(proposed);
         }
+    }
+
+    /** Fails unless every step fits into the quota, if necessary after the deletions have made room. */
+    private PlanOrder withinQuota(
+            Function<Boolean, PlanOrder> orders, Map<Boolean, Map<EntryName, List<TxnOp>>> writes, KeyspaceView view) {
+        PlanOrder order = orders.apply(false);
+        try {
+            quotas.requireRoom(caller.namespace(), order.transactions(writes), view);
+        } catch (StoreException e) {
+            if (e.code() != ErrorCode.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            order = orders.apply(true);
+            quotas.requireRoom(caller.namespace(), order.transactions(writes), view);
+        }
+        return order;
     }
 
     /** A job that only detects drift should need no permission to write. Its plan is not validated. */

@@ -104,17 +104,21 @@ final class ApprovalCheck {
     private void collectTargets(Txn txn, Set<EntryName> targets) {
         for (TxnOp operation : Stream.concat(txn.getThenList().stream(), txn.getOtherwiseList().stream())
                 .toList()) {
-            ByteString key = writtenKey(operation);
             if (operation.hasTxn()) {
                 collectTargets(operation.getTxn(), targets);
-            } else if (!key.isEmpty() && CONFIGURATION.contains(kind(key))) {
-                targets.add(EntryName.of(namespace, key));
+            } else if (writesConfiguration(operation)) {
+                targets.add(EntryName.of(namespace, writtenKey(operation)));
             }
         }
     }
 
+    static boolean writesConfiguration(TxnOp operation) {
+        ByteString key = writtenKey(operation);
+        return !key.isEmpty() && CONFIGURATION.contains(kind(key));
+    }
+
     /** The key that an operation writes, or the start of its range; empty if it writes nothing itself. */
-    private static ByteString writtenKey(TxnOp operation) {
+    static ByteString writtenKey(TxnOp operation) {
         KeySelector deleted = operation.getDelete().getKeys();
         return switch (deleted.getKindCase()) {
             case KEY -> deleted.getKey();

@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.publish;
 
+import java.util.stream.Collectors;
+import dev.store.api.v1.TxnOp;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -150,6 +152,18 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                 .thenCompose(written -> context.records()
                         .fresh(atLeast(revision))
                         .thenCompose(indexed -> read(indexed, view -> finish(written, view, indexed))));
+    }
+
+    /** The writes that the release would make for each schema (true) and each entry (false). It blocks. */
+    public Map<Boolean, Map<EntryName, List<TxnOp>>> writes(KeyspaceView view) {
+        var unused = context.cleanup().isReached().join();
+        Map<EntryName, Long> young = context.expiry().oldestToKeep(published).join();
+        ByteString schema = RecordKey.of(RecordKind.CONFIG_SCHEMA);
+        return write(view, view.revision(), young).command.build().getTxn().getThenList().stream()
+                .filter(ApprovalCheck::writesConfiguration)
+                .collect(Collectors.partitioningBy(
+                        operation -> ApprovalCheck.writtenKey(operation).startsWith(schema),
+                        Collectors.groupingBy(operation -> EntryName.of(caller.namespace(), ApprovalCheck.writtenKey(operation)))));
     }
 
     /** @param changed the entries that the command changes */

@@ -1,5 +1,12 @@
 package dev.store.server.service.configuration.plan;
 
+import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import dev.store.server.testing.TestCluster;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.SetQuotaRequest;
+import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.Quota;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
@@ -290,5 +297,39 @@ class PlanTest extends OneNode {
         Map<String, String> all = new HashMap<>(some);
         all.putAll(others);
         return all;
+    }
+
+    @Test
+    void aPlanThatAddsNothingPassesAFullQuotaAndOneThatCannotFitIsRefusedAtOnce() {
+        String content = "x".repeat(1_000);
+        apply(many(content, Map.of()));
+        limitKeys(2L * MANY);
+        Map<String, String> moved = new HashMap<>();
+        IntStream.range(0, MANY).forEach(i -> moved.put("web/e" + i, content));
+
+        assertThat(apply(moved).steps()).hasSizeGreaterThan(1);
+        moved.remove("web/e0");
+        moved.put("pay/single", content);
+        assertThat(apply(moved).steps()).hasSize(1);
+
+        // The names of the group pay return with their histories, which count from the next step on.
+        limitKeys(4L * MANY);
+        refused(ErrorCode.QUOTA_EXCEEDED, () -> plan(many(content, moved)));
+
+        IntStream.range(0, MANY).forEach(i -> moved.put("new/e" + i, content));
+        limitKeys(4L * MANY - 1);
+        refused(ErrorCode.QUOTA_EXCEEDED, () -> plan(moved));
+        refused(ErrorCode.QUOTA_EXCEEDED, () -> PlanCalls.plan(config(), request(moved).setMode(ConfigPlanRequest.Mode.MODE_DRY_RUN)));
+        limitKeys(4L * MANY);
+        apply(moved);
+    }
+
+    private void limitKeys(long keys) {
+        QuotasGrpc.QuotasBlockingStub quotas = QuotasGrpc.newBlockingStub(node().channel());
+        var unused = quotas.setQuota(SetQuotaRequest.newBuilder().setNamespace(namespace()).setQuota(Quota.newBuilder().setKeys(keys)).build());
+        // A member lets every write pass until it has counted the usage.
+        ConfigPlanRequest.Builder probe = request(Map.of());
+        IntStream.range(0, 3 * MANY).forEach(i -> probe.getSourceBuilder().addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
+        TestCluster.await("the quota", () -> catchThrowable(() -> PlanCalls.plan(config(), probe)) != null);
     }
 }
