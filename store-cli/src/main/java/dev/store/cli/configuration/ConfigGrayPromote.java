@@ -1,5 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigReceiptsResponse;
+import java.util.List;
+import dev.store.api.error.StoreException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
@@ -80,7 +83,10 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                             + "`. Correct the version, wait longer, or abort the release.",
                     ExitCode.UNAVAILABLE);
         }
-        long tested = rolloutStatus.awaited().getGrayVersion();
+        if (wait == null) {
+ warnOfRejections(rolloutStatus);
+}
+long tested = rolloutStatus.awaited().getGrayVersion();
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, false)));
         }
@@ -95,6 +101,19 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         }
         context.err().println("store: the version was promoted; " + late);
         return ExitCode.NO;
+    }
+
+    private void warnOfRejections(RolloutStatus rolloutStatus) {
+        ConfigReceiptsResponse status;
+        try {
+            status = rolloutStatus.fetch();
+        } catch (StoreException e) {
+            // A promotion without --wait needs no permission to read, and reports any other problem itself.
+            return;
+        }
+        if (status.getRejectedByCount() > 0) {
+            ContentWarnings.fromServer(context, List.of(RolloutStatus.rejected(status)));
+        }
     }
 
     /** Requires the version that was waited for, because another user may have replaced it since. */

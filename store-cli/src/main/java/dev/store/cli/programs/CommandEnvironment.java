@@ -131,7 +131,8 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** Without other values, a first start has nothing to lose by another attempt. */
     private boolean hasFailedInEarlierRun(Map<String, String> variables) {
         return cache != null
-                && !declined.contains(versions)
+ && canary
+ && !declined.contains(versions)
                 && cache.isRejected(versions)
                 && (running == null ? hasOtherCached(variables) : !variables.equals(running));
     }
@@ -209,9 +210,15 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
         }
         Rejection outcome;
         try {
-            outcome = supervisor.start(variables, reaction.check()).orElse(null);
+            Reading reading = Objects.requireNonNull(lastReading);
+            outcome = supervisor.start(variables, reaction.check(), () -> !first && reading.isWithdrawn()).orElse(null);
             if (outcome == null) {
                 return true;
+            }
+            if (outcome.equals(StartCheck.WITHDRAWN)) {
+                log.accept(outcome.and("it runs with the old values again").text());
+                resume(Objects.requireNonNull(running));
+                return false;
             }
             if (first && supervisor.exitCode().equals(OptionalInt.of(0))) {
                 supervisor.end(0);
@@ -235,16 +242,25 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             cache.reject(versions);
         }
         if (running != null) {
-            startUnchecked(running);
-            if (reaction.lock() != null) {
-                // The next instance must not stop before the cluster has the rejection, and this one serves again.
-                reaction.lock().inputs().confirmRejections();
-                supervisor.await(reaction.check());
-            }
+            resume(running);
         } else if (!startFromCache()) {
             supervisor.end(ExitCode.FAILED);
         }
         throw rejection;
+    }
+
+    private void resume(Map<String, String> old) throws InterruptedException {
+        startUnchecked(old);
+        if (reaction.lock() != null) {
+            // The next instance must not stop before the cluster has the rejection, and this one serves again.
+            reaction.lock().inputs().confirmRejections();
+            supervisor.await(reaction.check());
+        }
+    }
+
+    @Override
+    public boolean rejectsCrashes() {
+        return cache != null;
     }
 
     /** If the command has crashed on a canary version, rejects that version and removes it from the cache. */
@@ -290,7 +306,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** Starts the command with values that have worked before. If it exits, so does this process. */
     private void startUnchecked(Map<String, String> variables) throws InterruptedException {
         try {
-            supervisor.start(variables, StartCheck.NONE);
+            supervisor.start(variables, StartCheck.NONE, () -> false);
         } catch (IOException e) {
             throw cannotRun(e);
         }

@@ -11,6 +11,11 @@ interface Destination<T> {
         return false;
     }
 
+    /** Whether a crash withdraws a canary version even during an outage, so that its promotion must be known in advance. */
+    default boolean rejectsCrashes() {
+        return false;
+    }
+
     /** Computes the wanted state, without side effects. */
     T compute(Reading reading);
 

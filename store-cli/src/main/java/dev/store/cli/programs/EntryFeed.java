@@ -46,6 +46,12 @@ final class EntryFeed extends Feed {
     /** Whether it arrived as a canary version, or used one. That may have been promoted since. */
     private boolean runsCanary;
 
+    /** The checksum of the acknowledged content; empty if the entry does not exist. */
+    private Optional<Bytes> runningChecksum = Optional.empty();
+
+    /** The last delivery that the cluster has reported as no canary. The client's threads write it. */
+    private volatile @Nullable Delivery settled;
+
     /** The rejection that the rollout status shows; null if there is none. */
     private @Nullable ConfigAck rejected;
 
@@ -183,12 +189,27 @@ final class EntryFeed extends Feed {
                 .join();
     }
 
+    /** Whether an abort or a rollback has replaced the new content of a snapshot. An ordinary publication waits for its turn. */
+    boolean isWithdrawn(Snapshot snapshot) {
+        ConfigVersion tried = snapshot.version(name).orElse(null);
+        ConfigVersion now = snapshot().version(name).orElse(null);
+        return tried != null
+                && now != null
+                && !isRunning(snapshot)
+                && !now.checksum().equals(tried.checksum())
+                && (tried.gray()
+                        || tried.usesGray()
+                        || now.cause() == ConfigVersion.Cause.ROLLBACK
+                        || runningChecksum.equals(Optional.of(now.checksum())));
+    }
+
     boolean isRunning(Snapshot snapshot) {
         return delivery(snapshot).equals(running);
     }
 
     void accept(Snapshot snapshot) {
         running = delivery(snapshot);
+        runningChecksum = snapshot.version(name).map(ConfigVersion::checksum);
         runsCanary = snapshot.version(name)
                 .filter(version -> version.gray() || version.usesGray())
                 .isPresent();
@@ -222,20 +243,33 @@ final class EntryFeed extends Feed {
         return rejected == null ? CompletableFuture.completedFuture(true) : send(rejected);
     }
 
-    /** Rejects the running version if a canary release of it, or of an entry that it uses, is known to be active, and completes with whether it is. */
-    CompletableFuture<Boolean> rejectIfCanary(String reason) {
-        if (!runsCanary) {
+    /** Whether the running version is in a canary release, or uses one, as far as this instance knows. */
+    private boolean mayRunCanary() {
+        return runsCanary && !running.equals(settled);
+    }
+
+    /** Asks whether that is still so, because a promotion delivers nothing new. The future fails during an outage. */
+    CompletableFuture<Boolean> checkCanary() {
+        if (!mayRunCanary()) {
             return CompletableFuture.completedFuture(false);
         }
+        Delivery asked = running;
+        return current(!asked.resolution().isEmpty()).thenApply(entry -> {
+            boolean active = entry.getVersion() == asked.number()
+                    && (entry.getGray() || (entry.getUsesGray() && entry.getResolution().equals(asked.resolution())));
+            if (!active) {
+                settled = asked;
+            }
+            return active;
+        });
+    }
+
+    /** Rejects the running version if it is a canary, and completes with whether it is. Without a response, it still counts as one. */
+    CompletableFuture<Boolean> rejectIfCanary(String reason) {
         ConfigAck report = rejection(running, reason);
-        return current(!running.resolution().isEmpty())
-                .thenCompose(entry -> entry.getVersion() == report.getVersion()
-                                && (entry.getGray()
-                                        || (entry.getUsesGray()
-                                                && entry.getResolution().equals(report.getResolution())))
-                        ? send(report)
-                        : CompletableFuture.completedFuture(false))
-                .exceptionally(outage -> false);
+        return checkCanary()
+                .thenCompose(active -> active ? send(report) : CompletableFuture.completedFuture(false))
+                .exceptionally(outage -> true);
     }
 
     private CompletableFuture<Boolean> send(ConfigAck report) {

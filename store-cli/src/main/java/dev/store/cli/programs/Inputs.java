@@ -92,6 +92,13 @@ final class Inputs implements AutoCloseable {
                 .contains(true);
     }
 
+    /** Finds out, in the background, which of the running canary versions have been promoted. */
+    void checkCanaries() {
+        for (EntryFeed feed : entries()) {
+            var unused = feed.checkCanary();
+        }
+    }
+
     void closeIf(Predicate<Feed> condition) {
         List<Feed> closing = feeds.values().stream().filter(condition).toList();
         feeds.values().removeAll(closing);

@@ -143,6 +143,12 @@ final class Reading {
         return current.entrySet().stream().allMatch(asked -> asked.getKey().join(asked.getValue()));
     }
 
+    /** Whether an abort or a rollback has arrived for a version that was read. */
+    boolean isWithdrawn() {
+        return snapshots.entrySet().stream()
+                .anyMatch(read -> used.contains(read.getKey()) && read.getKey().isWithdrawn(read.getValue()));
+    }
+
     /** Whether a new version is a canary that is known to have failed already. */
     boolean hasFailedCanary() {
         return snapshots.entrySet().stream()

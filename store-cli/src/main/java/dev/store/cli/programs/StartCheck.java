@@ -1,5 +1,6 @@
 package dev.store.cli.programs;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 record StartCheck(Duration minUptime, @Nullable String script, Duration timeout) {
     static final StartCheck NONE = new StartCheck(Duration.ZERO, null, Duration.ZERO);
 
+    /** The result if the values were withdrawn before the command was ready. It says nothing about them. */
+    static final Rejection WITHDRAWN = new Rejection("the new values were withdrawn before the command was ready", "");
+
     private static final long PAUSE_MILLIS = 500;
 
     /** A check that hangs while the command starts must not use up the whole timeout. */
@@ -24,7 +28,7 @@ record StartCheck(Duration minUptime, @Nullable String script, Duration timeout)
     }
 
     /** Waits for a child that was just created, and returns why it has failed to start. */
-    Optional<Rejection> await(Child child) throws InterruptedException {
+    Optional<Rejection> await(Child child, BooleanSupplier withdrawn) throws InterruptedException {
         long start = System.nanoTime();
         Process process = child.process();
         while (script != null) {
@@ -35,7 +39,10 @@ record StartCheck(Duration minUptime, @Nullable String script, Duration timeout)
             if (process.waitFor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                 return exited(process, "before it was ready");
             }
-            if (System.nanoTime() - start >= timeout.toNanos()) {
+            if (withdrawn.getAsBoolean()) {
+ return Optional.of(WITHDRAWN);
+}
+if (System.nanoTime() - start >= timeout.toNanos()) {
                 return Optional.of(
                         new Rejection("the command was not ready within " + timeout.toMillis() + " ms", failure.get()));
             }

@@ -1,5 +1,6 @@
 package dev.store.cli.programs;
 
+import java.util.function.BooleanSupplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.process.Signals;
@@ -60,7 +61,7 @@ final class Supervisor {
      *
      * @return why it has failed to start. The caller must then start another child, or call {@link #end}.
      */
-    Optional<Rejection> start(Map<String, String> variables, StartCheck check)
+    Optional<Rejection> start(Map<String, String> variables, StartCheck check, BooleanSupplier withdrawn)
             throws IOException, InterruptedException {
         Child old;
         synchronized (this) {
@@ -80,7 +81,7 @@ final class Supervisor {
             child = started;
             replacing = false;
         }
-        Optional<Rejection> failure = check.await(started);
+        Optional<Rejection> failure = check.await(started, withdrawn);
         if (failure.isPresent()) {
             endIfInterrupted(started);
             if (ending.isDone()) {
@@ -126,7 +127,7 @@ final class Supervisor {
 
     /** Waits until the current child passes or fails a check. It keeps running either way. */
     void await(StartCheck check) throws InterruptedException {
-        var unused = check.await(Objects.requireNonNull(current()));
+        var unused = check.await(Objects.requireNonNull(current()), () -> false);
     }
 
     /** Sends a signal to the command itself, and not to its children. Returns whether that succeeded. */

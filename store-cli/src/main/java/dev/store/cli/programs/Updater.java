@@ -21,6 +21,9 @@ final class Updater<T> {
 
     private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** How often the cluster is asked about a running canary. A crash during an outage must not withdraw a version that was promoted long ago. */
+    private static final long CANARY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Inputs inputs;
     private final Destination<T> destination;
     private final Consumer<String> log;
@@ -109,9 +112,17 @@ final class Updater<T> {
 
     /** Updates the destination after each change, until the thread is interrupted. */
     void follow() throws InterruptedException {
+        long canariesChecked = System.nanoTime();
         while (true) {
-            if (inputs.awaitChange(retryNanos == 0 ? Long.MAX_VALUE : retryNanos)) {
+            boolean changed = inputs.awaitChange(retryNanos == 0 ? CANARY_CHECK_NANOS : retryNanos);
+            if (destination.rejectsCrashes() && System.nanoTime() - canariesChecked >= CANARY_CHECK_NANOS) {
+                canariesChecked = System.nanoTime();
+                inputs.checkCanaries();
+            }
+            if (changed) {
                 awaitEndOfBurst();
+            } else if (retryNanos == 0) {
+                continue;
             }
             try {
                 update();
