@@ -100,6 +100,7 @@ abstract class PlanCommand extends CallCommand {
         ChangePlan plan = plan(source, client);
         PlanPrinter printer = new PlanPrinter(context, source.set, plan);
         printer.warn(target.name());
+        ContentWarnings.fromServer(context, LeftoverRequests.warnings(client, plan));
         if (expectedPlan != null && !expectedPlan.equals(plan.id()) && !plan.isEmpty()) {
             throw new LocalFailure(
                     ErrorCode.VERSION_CONFLICT.name(),

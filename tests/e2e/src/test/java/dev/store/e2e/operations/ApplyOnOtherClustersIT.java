@@ -73,6 +73,26 @@ class ApplyOnOtherClustersIT {
     }
 
     @Test
+    void theRequesterIsToldOfTheApproversGroupsAndOfARequestThatARevertLeavesOpen() throws IOException {
+        write("sh/db.yaml", "a: 1");
+        write("pay/app.yaml", "x: ${sh/db.yaml:a}");
+        try (Cluster one = Cluster.start(1, Map.of())) {
+            InProcessCommand command = commandFor(one);
+            String token = JsonParser.parseString(command.succeed("token create ci --role administrator -o json")).getAsJsonObject().get("token").getAsString();
+            String apply = "config apply " + directory + " --yes --token " + token;
+            command.succeed(apply);
+            command.succeed("config approval require pay");
+            write("sh/db.yaml", "b: 1");
+            write("pay/app.yaml", "x: ${sh/db.yaml:b}");
+            assertThat(command.succeed(apply)).contains("request 1 changes the groups pay, sh");
+            assertThat(command.succeed(apply)).doesNotContain("still open");
+            write("sh/db.yaml", "a: 1");
+            write("pay/app.yaml", "x: ${sh/db.yaml:a}");
+            assertThat(command.succeed(apply)).contains("nothing to change", "request 1 (", "is still open");
+        }
+    }
+
+    @Test
     @Tag("long")
     void fiveThousandEntriesAreWrittenOnce() throws IOException {
         for (int i = 0; i < 5000; i++) {

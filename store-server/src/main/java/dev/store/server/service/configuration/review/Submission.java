@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 
 /** Stores a change request. The write is planned as if it were made now, which runs all its checks, and the plan is discarded. */
 final class Submission implements Change<ReviewSubmitResponse> {
+    private static final int NAMED_GROUPS = 10;
+
     /** The warnings about references, which are not stored, because they depend on the reader and on other entries. */
     private volatile List<String> references = List.of();
 
@@ -164,11 +166,23 @@ final class Submission implements Change<ReviewSubmitResponse> {
                 .build();
     }
 
+    /** The usual approver of a group does not even see a request that also changes another. */
+    private static List<String> approvers(StoredRequest stored) {
+        List<String> groups = stored.targets().stream().map(EntryName::group).distinct().sorted().toList();
+        if (groups.size() < 2) {
+            return List.of();
+        }
+        return List.of("request " + stored.id() + " changes the groups "
+                + String.join(", ", groups.subList(0, Math.min(groups.size(), NAMED_GROUPS)))
+                + (groups.size() > NAMED_GROUPS ? " and more" : "")
+                + "; its approver needs the actions read, write and approve on the entries of all of them");
+    }
+
     private ReviewSubmitResponse.Builder response(StoredRequest stored, long revision) {
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
-                .addAllWarnings(Stream.of(stored.record().getWarningsList(), trial.warnings(), references)
+                .addAllWarnings(Stream.of(stored.record().getWarningsList(), trial.warnings(), references, approvers(stored))
                         .flatMap(Collection::stream)
                         .distinct()
                         .toList());
