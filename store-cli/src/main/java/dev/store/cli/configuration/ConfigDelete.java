@@ -34,7 +34,7 @@ final class ConfigDelete extends CallCommand {
             order = 1,
             description = "Delete only if this is the newest version. Requires a single entry.")
     @Nullable
-    Long expect;
+    String expect;
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
@@ -63,7 +63,7 @@ final class ConfigDelete extends CallCommand {
         for (String entry : entries) {
             ConfigDeletion.Builder deletion = ConfigDeletion.newBuilder().setKey(ConfigText.key(entry));
             if (expect != null) {
-                deletion.setExpectedVersion(expect);
+                deletion.setExpectedVersion(ShortNumbers.version(client, namespace(), entry, expect));
             }
             request.addDeletions(deletion);
         }

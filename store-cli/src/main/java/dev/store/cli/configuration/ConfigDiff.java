@@ -31,10 +31,10 @@ final class ConfigDiff extends CallCommand {
     String entry = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The older version.")
-    long from;
+    String from = "0";
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "The newer version. Default: the newest.")
-    long to;
+    String to = "0";
 
     @Option(
             names = {"-U", "--unified"},
@@ -62,8 +62,8 @@ final class ConfigDiff extends CallCommand {
                         .setNamespace(namespace())
                         .setRead(read.options())
                         .setKey(ConfigText.key(entry))
-                        .setFromVersion(from)
-                        .setToVersion(to)
+                        .setFromVersion(ShortNumbers.version(client, namespace(), entry, from))
+                        .setToVersion(ShortNumbers.version(client, namespace(), entry, to))
                         .setContext(lines)
                         .setReveal(reveal)
                         .build());

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.call.BlockingClient;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigDraft;
@@ -52,7 +53,7 @@ final class ConfigDraftOptions {
             order = 5,
             description = "Publish only if this is the newest version; 0 means that the entry must not exist.")
     @Nullable
-    Long expect;
+    String expect;
 
     @Option(
             names = "--secret",
@@ -95,9 +96,13 @@ final class ConfigDraftOptions {
                 .setKeepType(type == null)
                 .setKeepLabels(labels.isEmpty())
                 .setKeepDescription(description == null);
-        if (expect != null) {
-            draft.setExpectedVersion(expect);
-        }
         return draft.build();
+    }
+
+    /** Adds the version of {@code --expect}, which may be abbreviated. */
+    ConfigDraft.Builder expecting(ConfigDraft draft, BlockingClient client, String namespace) {
+        return expect == null
+                ? draft.toBuilder()
+                : draft.toBuilder().setExpectedVersion(ShortNumbers.version(client, namespace, ConfigText.name(draft.getKey()), expect));
     }
 }

@@ -39,7 +39,7 @@ public final class ConfigHistory extends CallCommand {
             paramLabel = "VERSION",
             order = 2,
             description = "List only versions older than this one.")
-    long before;
+    String before = "0";
 
     @Mixin
     final ReadFlags read = new ReadFlags();
@@ -57,7 +57,7 @@ public final class ConfigHistory extends CallCommand {
                         .setRead(read.options())
                         .setKey(ConfigText.key(entry))
                         .setLimit(limit)
-                        .setBeforeVersion(before)
+                        .setBeforeVersion(ShortNumbers.version(client, namespace(), entry, before))
                         .build());
         Listing<ConfigEntry> versions = listing("versions", columns(response.getNewestVersion()));
         versions.add(response.getVersionsList());

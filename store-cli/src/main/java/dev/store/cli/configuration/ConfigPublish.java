@@ -81,7 +81,7 @@ final class ConfigPublish extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
-                .addDrafts(options.draft(context, target.entry, target.content).toBuilder()
+                .addDrafts(options.expecting(options.draft(context, target.entry, target.content), client, namespace())
                         .setPlain(plain))
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)

@@ -40,7 +40,7 @@ final class ConfigRollback extends CallCommand {
             order = 1,
             description = "Roll back only if this is the newest version.")
     @Nullable
-    Long expect;
+    String expect;
 
     @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
@@ -66,7 +66,7 @@ final class ConfigRollback extends CallCommand {
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
         if (expect != null) {
-            request.setExpectedVersion(expect);
+            request.setExpectedVersion(ShortNumbers.version(client, namespace(), entry, expect));
         }
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setRollback(request));

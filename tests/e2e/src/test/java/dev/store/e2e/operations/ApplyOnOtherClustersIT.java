@@ -93,6 +93,20 @@ class ApplyOnOtherClustersIT {
     }
 
     @Test
+    void everyVersionCanBeAbbreviated() {
+        try (Cluster one = Cluster.start(1, Map.of())) {
+            InProcessCommand command = commandFor(one);
+            command.succeed("config publish pay/a one");
+            command.succeed("config publish pay/a two --expect ..1");
+            assertThat(command.run("config publish pay/a three --expect ..1").exitCode()).isEqualTo(5);
+            assertThat(command.succeed("config diff pay/a ..1 ..2")).contains("-one", "+two");
+            command.succeed("config history pay/a --before ..2");
+            command.succeed("config rollback pay/a ..1 --expect ..2");
+            command.succeed("config delete pay/a --expect ..3");
+        }
+    }
+
+    @Test
     @Tag("long")
     void fiveThousandEntriesAreWrittenOnce() throws IOException {
         for (int i = 0; i < 5000; i++) {
