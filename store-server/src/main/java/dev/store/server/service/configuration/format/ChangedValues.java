@@ -40,6 +40,10 @@ public final class ChangedValues {
     private static final Pattern DROPPED_BACKSLASH =
             Pattern.compile("(?![ \\t]*+[#!]).*?(?<!\\\\)(?:\\\\\\\\)*+\\\\[^\\\\tnrfu=: #!].*+");
 
+    /** A line of dotenv whose value, outside single quotes and comments, has a variable that other tools expand. */
+    private static final Pattern DOTENV_VARIABLE = Pattern.compile(
+            "[^#=]*+=[ \\t]*+(?:\"[^\"]*?|(?!['\"])[^#]*?)(?<![$\\\\])\\$(?:\\{[A-Za-z_]\\w*+[:}]|[A-Z_][A-Z0-9_]*+(?!\\w)).*+");
+
     /** What follows the colon of a key whose value YAML has taken for a comment. */
     private static final Pattern COMMENT_AS_VALUE = Pattern.compile("[ \\t]++#\\S");
 
@@ -80,6 +84,9 @@ public final class ChangedValues {
         }
         if (found.secret && ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_PROPERTIES) {
             found.addLines(DROPPED_BACKSLASH, "a single backslash will not arrive; write two");
+        }
+        if (!found.secret && ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_DOTENV) {
+            found.addLines(DOTENV_VARIABLE, "Store does not expand a variable such as ${NAME}, so it arrives as written; write its value, use ${GROUP/NAME:KEY}, or put it in single quotes");
         }
         found.dollars();
         return found.causes.entrySet().stream()

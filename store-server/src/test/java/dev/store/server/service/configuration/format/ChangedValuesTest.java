@@ -131,4 +131,16 @@ class ChangedValuesTest {
         assertThat(resolve("a", user, yaml("k: '5432'", true))).isEqualTo("a: 5432");
         assertThat(resolve("a", user, yaml("k: 1.10", true))).isEqualTo("a: 1.10");
     }
+
+    @Test
+    void aVariableInDotenvIsNotExpanded() {
+        String content = "A=1\nB=\"${A}\"\nC=x$A/y\nD='${A}'\nE=${g/n:k}\n# F=${A}\nG=5$ # ${A}\nH=${A:-1}";
+        ConfigEntry version = ConfigEntry.newBuilder().setTextType(ConfigType.CONFIG_TYPE_DOTENV).setContent(ByteString.copyFromUtf8(content)).build();
+
+        assertThat(ChangedValues.in(new EntryName("default", "g", "a.env"), version))
+                .singleElement()
+                .extracting(ChangedValues.Warning::message)
+                .asString()
+                .startsWith("lines 2, 3, 8: Store does not expand");
+    }
 }
