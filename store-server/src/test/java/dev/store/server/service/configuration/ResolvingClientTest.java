@@ -148,6 +148,24 @@ class ResolvingClientTest {
     }
 
     @Test
+    void anInstanceThatUsesAnEntryInTwoSubscriptionsHasOneRowWithTheWorseStatus() {
+        String other = group + "/other";
+        publish(yaml(db, "{v: 1, w: 1}"));
+        publish(yaml(app, "v: ${" + db + ":v}"));
+        publish(yaml(other, "w: ${" + db + ":w}"));
+        try (ConfigSubscriber first = plan(store).resolved().start(this::apply);
+                ConfigSubscriber second = store.config().follow().entry(other).as(Identity.of("i")).resolved().start(this::apply)) {
+            first.begun().join();
+            second.begun().join();
+            awaitRunning(db, 1);
+            publish(yaml(db, "{v: 2, w: bad}"));
+            TestCluster.await("the rejection", () -> store.config().receipts(db).join().subscribers().stream().anyMatch(status -> !status.failure().isEmpty()));
+
+            assertThat(store.config().receipts(db).join().subscribers()).singleElement().matches(status -> status.running() == 1);
+        }
+    }
+
+    @Test
     void theCacheHoldsTheLastGoodResolutionAndSecretsOnlyOnRequest() throws Exception {
         publish(secret("v: 1"));
         publish(yaml(app, "v: ${" + db + ":v}"));

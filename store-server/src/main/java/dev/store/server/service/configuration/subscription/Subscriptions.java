@@ -1,5 +1,7 @@
 package dev.store.server.service.configuration.subscription;
 
+import java.util.function.BinaryOperator;
+import java.util.Comparator;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
@@ -24,6 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * queues changes; other threads deliver them.
  */
 public final class Subscriptions implements ConfigView.Listener {
+    /** Orders the rows of one instance, so that a rejection or a lag is never hidden by a better row. */
+    private static final Comparator<ConfigReceipt> WORSE = Comparator.<ConfigReceipt, Boolean>comparing(
+                    row -> !row.getFailure().isEmpty() && !row.getFailure().equals(Receipts.NEEDS_RESTART))
+            .thenComparing(row -> !row.getFailure().isEmpty())
+            .thenComparing(row -> row.getRunningVersion() != row.getMeantVersion());
+
     private final Map<EntryName, Set<ConfigSubscriberState>> byEntry = new ConcurrentHashMap<>();
     /** Keyed by namespace and group, with an empty name. For a whole namespace, the group is empty too. */
     private final Map<EntryName, Set<ConfigSubscriberState>> byGroup = new ConcurrentHashMap<>();
@@ -155,15 +163,21 @@ public final class Subscriptions implements ConfigView.Listener {
 
     /** The rollout status of an entry for this member's subscribers. */
     List<ConfigReceipt> rolloutStatus(EntryName name, ConfigView view, String member) {
+        Set<ConfigSubscriberState> using = byUse.getOrDefault(name, Set.of());
         List<ConfigReceipt> rolloutStatus = new ArrayList<>();
+        // An instance can use an entry through the placeholders of several subscriptions, and gets one row for them.
+        Map<List<Object>, ConfigReceipt> ofUsers = new HashMap<>();
         for (ConfigSubscriberState subscriber : subscribers(name)) {
-            if (!subscriber.instance().id().isEmpty()) {
-                subscriber
-                        .rolloutStatus(name, view)
-                        .ifPresent(status ->
-                                rolloutStatus.add(status.setMember(member).build()));
+            ConfigReceipt status = subscriber.instance().id().isEmpty()
+                    ? null
+                    : subscriber.rolloutStatus(name, view).map(row -> row.setMember(member).build()).orElse(null);
+            if (status != null && using.contains(subscriber)) {
+                ofUsers.merge(List.of(subscriber.principal(), status.getInstance()), status, BinaryOperator.maxBy(WORSE));
+            } else if (status != null) {
+                rolloutStatus.add(status);
             }
         }
+        rolloutStatus.addAll(ofUsers.values());
         return rolloutStatus;
     }
 
