@@ -1,6 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.function.UnaryOperator;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanItem;
@@ -8,6 +7,7 @@ import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.ReviewChange;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +26,9 @@ record ChangePlan(
     record Step(ReviewChange write, ConfigPlanStep kind, int changes) {}
 
     ChangePlan withWrites(UnaryOperator<ReviewChange> form) {
-        List<Step> formed = steps.stream().map(step -> new Step(form.apply(step.write), step.kind, step.changes)).toList();
+        List<Step> formed = steps.stream()
+                .map(step -> new Step(form.apply(step.write), step.kind, step.changes))
+                .toList();
         return new ChangePlan(id, revision, items, unchanged, formed, warnings);
     }
 

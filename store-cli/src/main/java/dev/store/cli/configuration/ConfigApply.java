@@ -1,7 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.function.Predicate;
-import java.util.TreeMap;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
@@ -14,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -146,7 +146,9 @@ final class ConfigApply extends PlanCommand {
                 || tree.linksDirectories()
                 || tree.skipped().keySet().stream().anyMatch(listed -> listed.startsWith(path + "/"));
         return item -> anyGroup
-                || (item.getSchema() ? top.equals(FileTree.SCHEMAS) : top.equals(item.getKey().getGroup()));
+                || (item.getSchema()
+                        ? top.equals(FileTree.SCHEMAS)
+                        : top.equals(item.getKey().getGroup()));
     }
 
     private static void requireMetadata(Set<String> absent) {
@@ -185,7 +187,9 @@ final class ConfigApply extends PlanCommand {
                     "is in the commit but not checked out, so --prune could delete its entries" + COMPLETE);
         }
         emptyDirectories.forEach((path, holds) -> {
-            if (plan.changes().filter(item -> item.getAction() == ConfigPlanItem.Action.ACTION_DELETE).anyMatch(holds)) {
+            if (plan.changes()
+                    .filter(item -> item.getAction() == ConfigPlanItem.Action.ACTION_DELETE)
+                    .anyMatch(holds)) {
                 throw FileTree.invalid(
                         path + "/",
                         "is empty, like a submodule that is not checked out, so --prune could delete its entries"

@@ -1,9 +1,9 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.call.BlockingClient;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
 import dev.store.cli.command.NamedValues;
@@ -103,6 +103,8 @@ final class ConfigDraftOptions {
     ConfigDraft.Builder expecting(ConfigDraft draft, BlockingClient client, String namespace) {
         return expect == null
                 ? draft.toBuilder()
-                : draft.toBuilder().setExpectedVersion(ShortNumbers.version(client, namespace, ConfigText.name(draft.getKey()), expect));
+                : draft.toBuilder()
+                        .setExpectedVersion(
+                                ShortNumbers.version(client, namespace, ConfigText.name(draft.getKey()), expect));
     }
 }

@@ -1,11 +1,10 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.v1.ConfigReceiptsResponse;
-import java.util.List;
-import dev.store.api.error.StoreException;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
@@ -14,6 +13,7 @@ import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -84,9 +84,9 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                     ExitCode.UNAVAILABLE);
         }
         if (wait == null) {
- warnOfRejections(rolloutStatus);
-}
-long tested = rolloutStatus.awaited().getGrayVersion();
+            warnOfRejections(rolloutStatus);
+        }
+        long tested = rolloutStatus.awaited().getGrayVersion();
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, false)));
         }

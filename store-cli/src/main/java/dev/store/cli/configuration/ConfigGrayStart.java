@@ -75,7 +75,8 @@ final class ConfigGrayStart extends ConfigGrayChange {
         if (autoAbort || autoAbortAfter != null) {
             request.setAutoAbort(autoAbortAfter == null ? 1 : autoAbortAfter);
         }
-        ConfigDraft draft = options.expecting(options.draft(context, target.entry, target.content), client, namespace()).build();
+        ConfigDraft draft = options.expecting(options.draft(context, target.entry, target.content), client, namespace())
+                .build();
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setStartGray(request.setDraft(draft)));
         }

@@ -1,6 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.function.UnaryOperator;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -156,7 +156,11 @@ final class ConfigImport extends CallCommand {
         return copy.build();
     }
 
-    private Releases forOlderMembers(BlockingClient client, List<ConfigDraft> drafts, ConfigApplyRequest template, UnaryOperator<ReviewChange> form) {
+    private Releases forOlderMembers(
+            BlockingClient client,
+            List<ConfigDraft> drafts,
+            ConfigApplyRequest template,
+            UnaryOperator<ReviewChange> form) {
         List<ReviewChange> writes = new ArrayList<>();
         List<ConfigOutcome> outcomes = new ArrayList<>();
         long revision = 0;

@@ -17,7 +17,8 @@ final class LeftoverRequests {
     static List<String> warnings(PlanClient client, ChangePlan plan) {
         PlanSource source = new PlanSource(client.source(), client.options().getPrune());
         Set<String> groups = source.groupsToRead();
-        Set<String> changed = plan.changes().map(item -> PlanSource.name(item.getKey())).collect(Collectors.toSet());
+        Set<String> changed =
+                plan.changes().map(item -> PlanSource.name(item.getKey())).collect(Collectors.toSet());
         List<String> warnings = new ArrayList<>();
         for (ChangeRequest request : open(client.target())) {
             List<String> names = request.getTargetsList().stream()
@@ -25,9 +26,12 @@ final class LeftoverRequests {
                     .map(target -> target.getGroup() + "/" + target.getName())
                     .filter(source::covers)
                     .toList();
-            if (request.getState() == ChangeRequest.State.STATE_OPEN && !names.isEmpty() && names.stream().noneMatch(changed::contains)) {
-                warnings.add("request " + request.getId() + " (" + RequestText.change(request)
-                        + ") is still open, but the source does not ask for it; to close it, use `store config approval reject`");
+            if (request.getState() == ChangeRequest.State.STATE_OPEN
+                    && !names.isEmpty()
+                    && names.stream().noneMatch(changed::contains)) {
+                warnings.add(
+                        "request " + request.getId() + " (" + RequestText.change(request)
+                                + ") is still open, but the source does not ask for it; to close it, use `store config approval reject`");
             }
         }
         return warnings;
@@ -38,7 +42,9 @@ final class LeftoverRequests {
         ReviewListRequest.Builder request = ReviewListRequest.newBuilder().setNamespace(target.name());
         try {
             while (true) {
-                List<ChangeRequest> page = target.client().unary(ReviewMethods.list(), request.build()).getRequestsList();
+                List<ChangeRequest> page = target.client()
+                        .unary(ReviewMethods.list(), request.build())
+                        .getRequestsList();
                 if (page.isEmpty()) {
                     return all;
                 }

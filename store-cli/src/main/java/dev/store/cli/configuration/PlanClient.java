@@ -1,7 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.function.UnaryOperator;
-import java.util.function.Function;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
@@ -19,8 +17,9 @@ import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends a source to a cluster, and reads the plan that it makes.
@@ -101,7 +100,8 @@ record PlanClient(
             ContentWarnings.fromServer(
                     context, List.of("references are checked only when each step is written: " + cause.getMessage()));
         } else if (options.getPrune()
-                || source.getDraftsList().stream().anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"))) {
+                || source.getDraftsList().stream()
+                        .anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"))) {
             ContentWarnings.fromServer(
                     context, List.of("references are not checked: the members are of an earlier version"));
         }

@@ -1,6 +1,5 @@
 package dev.store.cli.layouts;
 
-import java.util.Map;
 import com.google.protobuf.ByteString;
 import dev.store.api.text.Utf8Text;
 import java.io.Closeable;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -192,7 +192,9 @@ public final class FileTree implements Closeable {
             if (("/" + path).endsWith("/" + IgnoreFiles.NAME)) {
                 ByteString content = head(path, MAX_GIT_FILE_BYTES);
                 if (content.size() > MAX_GIT_FILE_BYTES || path.startsWith("/")) {
-                    throw invalid(path, "cannot be read (expected: a relative path, and at most " + MAX_GIT_FILE_BYTES + " bytes)");
+                    throw invalid(
+                            path,
+                            "cannot be read (expected: a relative path, and at most " + MAX_GIT_FILE_BYTES + " bytes)");
                 }
                 rules.put(path, content);
             }
@@ -330,8 +332,8 @@ public final class FileTree implements Closeable {
             return false;
         }
         if (git != null) {
- secrets.add(source.resolve(path), secret);
-}
+            secrets.add(source.resolve(path), secret);
+        }
         return true;
     }
 

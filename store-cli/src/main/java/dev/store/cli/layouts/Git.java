@@ -1,10 +1,10 @@
 package dev.store.cli.layouts;
 
-import java.lang.ProcessBuilder.Redirect;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,9 +28,7 @@ final class Git {
     }
 
     static List<String> items(String output) {
-        return Stream.of(output.split("\0"))
-                .filter(item -> !item.isEmpty())
-                .toList();
+        return Stream.of(output.split("\0")).filter(item -> !item.isEmpty()).toList();
     }
 
     /** Runs a query that exits with 1 if it finds nothing, and then returns the empty string. */
@@ -41,7 +39,8 @@ final class Git {
     static String run(Path directory, int highestCode, Redirect input, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of("git", "--no-optional-locks", "-c", "core.fsmonitor=false"));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectInput(input);
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(directory.toFile()).redirectInput(input);
         // In a git hook these name the hook's repository, which need not be that of the directory.
         builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
         builder.environment().put("GIT_DISCOVERY_ACROSS_FILESYSTEM", "1");
@@ -80,8 +79,7 @@ final class Git {
     private static LocalFailure failure(Path directory, String reason) {
         return new LocalFailure(
                 "LOCAL_FAILURE",
-                ("git cannot tell which files it ignores in " + directory + ": " + reason)
-                        .replaceAll("\\p{Cc}", "?"),
+                ("git cannot tell which files it ignores in " + directory + ": " + reason).replaceAll("\\p{Cc}", "?"),
                 "Nothing was changed. A source with a repository or a .gitignore needs git. Install it, or make a copy"
                         + " with only the files to publish, and without .git and .gitignore. If another user"
                         + " owns the checkout, run `git config --global --add safe.directory PATH`.",

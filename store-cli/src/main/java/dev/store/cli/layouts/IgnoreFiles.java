@@ -48,13 +48,15 @@ final class IgnoreFiles implements Closeable {
                     .filter(above -> above.equals(root) || !git.ignoresAll(above, root))
                     .findFirst()
                     .orElse(root);
-            return Set.copyOf(git.run(top, root, Redirect.PIPE, "ls-files", "-z", "--others", "--ignored", "--exclude-standard"));
+            return Set.copyOf(
+                    git.run(top, root, Redirect.PIPE, "ls-files", "-z", "--others", "--ignored", "--exclude-standard"));
         }
     }
 
     private boolean ignoresAll(Path top, Path root) {
         return !run(top, root, Redirect.PIPE, "check-ignore", "any-name").isEmpty()
-                && run(top, root, Redirect.PIPE, "ls-files", "-z", "--others", "--exclude-standard").isEmpty();
+                && run(top, root, Redirect.PIPE, "ls-files", "-z", "--others", "--exclude-standard")
+                        .isEmpty();
     }
 
     /** @param rules the content of the archive's ignore files, by paths that stay within it */
@@ -77,7 +79,8 @@ final class IgnoreFiles implements Closeable {
     }
 
     private List<String> run(Path top, Path directory, Redirect input, String... arguments) {
-        List<String> all = new ArrayList<>(List.of("--git-dir=" + temporary.resolve("git").toAbsolutePath(), "--work-tree=" + top.toAbsolutePath()));
+        List<String> all = new ArrayList<>(List.of(
+                "--git-dir=" + temporary.resolve("git").toAbsolutePath(), "--work-tree=" + top.toAbsolutePath()));
         all.addAll(List.of(arguments));
         return Git.items(Git.run(directory, arguments[0].equals("check-ignore") ? 1 : 0, input, all));
     }

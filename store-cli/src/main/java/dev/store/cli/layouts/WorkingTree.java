@@ -64,14 +64,17 @@ public final class WorkingTree {
         Path top = repository(directory).orElse(null);
         if (top == null) {
             return file.startsWith(root)
-                    ? IgnoreFiles.applyTo(directory) && ignoredInCopy().contains(root.relativize(file).toString())
-                    : IgnoreFiles.applyTo(directory) && IgnoreFiles.inDirectory(directory).contains(String.valueOf(file.getFileName()));
+                    ? IgnoreFiles.applyTo(directory)
+                            && ignoredInCopy().contains(root.relativize(file).toString())
+                    : IgnoreFiles.applyTo(directory)
+                            && IgnoreFiles.inDirectory(directory).contains(String.valueOf(file.getFileName()));
         }
         Path scope = root.startsWith(top) && file.startsWith(root) ? root : top;
         if (!ignored.containsKey(scope)) {
             ignored.put(scope, listIgnored(scope));
         }
-        return Objects.requireNonNull(ignored.get(scope)).contains(scope.relativize(file).toString());
+        return Objects.requireNonNull(ignored.get(scope))
+                .contains(scope.relativize(file).toString());
     }
 
     private Set<String> ignoredInCopy() throws IOException {

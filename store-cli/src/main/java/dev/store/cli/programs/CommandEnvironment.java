@@ -131,8 +131,8 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
     /** Without other values, a first start has nothing to lose by another attempt. */
     private boolean hasFailedInEarlierRun(Map<String, String> variables) {
         return cache != null
- && canary
- && !declined.contains(versions)
+                && canary
+                && !declined.contains(versions)
                 && cache.isRejected(versions)
                 && (running == null ? hasOtherCached(variables) : !variables.equals(running));
     }
@@ -211,7 +211,9 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
         Rejection outcome;
         try {
             Reading reading = Objects.requireNonNull(lastReading);
-            outcome = supervisor.start(variables, reaction.check(), () -> !first && reading.isWithdrawn()).orElse(null);
+            outcome = supervisor
+                    .start(variables, reaction.check(), () -> !first && reading.isWithdrawn())
+                    .orElse(null);
             if (outcome == null) {
                 return true;
             }

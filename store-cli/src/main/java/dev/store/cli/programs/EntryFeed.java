@@ -256,7 +256,8 @@ final class EntryFeed extends Feed {
         Delivery asked = running;
         return current(!asked.resolution().isEmpty()).thenApply(entry -> {
             boolean active = entry.getVersion() == asked.number()
-                    && (entry.getGray() || (entry.getUsesGray() && entry.getResolution().equals(asked.resolution())));
+                    && (entry.getGray()
+                            || (entry.getUsesGray() && entry.getResolution().equals(asked.resolution())));
             if (!active) {
                 settled = asked;
             }

@@ -1,10 +1,10 @@
 package dev.store.cli.programs;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +40,9 @@ record StartCheck(Duration minUptime, @Nullable String script, Duration timeout)
                 return exited(process, "before it was ready");
             }
             if (withdrawn.getAsBoolean()) {
- return Optional.of(WITHDRAWN);
-}
-if (System.nanoTime() - start >= timeout.toNanos()) {
+                return Optional.of(WITHDRAWN);
+            }
+            if (System.nanoTime() - start >= timeout.toNanos()) {
                 return Optional.of(
                         new Rejection("the command was not ready within " + timeout.toMillis() + " ms", failure.get()));
             }

@@ -1,8 +1,5 @@
 package dev.store.server.core.quota;
 
-import dev.store.server.core.records.ConfigHeads;
-import java.util.stream.Collectors;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
@@ -18,7 +15,10 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.BarrierRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.InstanceRecord;
+import dev.store.server.core.records.ConfigHeads;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,8 @@ final class QuotaExemptions {
     static boolean writesOneOf(TxnOp operation, Set<List<String>> entries) {
         return !entries.isEmpty()
                 && operation.hasPut()
-                && (kind(operation.getPut()) == RecordKind.CONFIG || kind(operation.getPut()) == RecordKind.CONFIG_VERSION)
+                && (kind(operation.getPut()) == RecordKind.CONFIG
+                        || kind(operation.getPut()) == RecordKind.CONFIG_VERSION)
                 && entries.contains(RecordKey.parts(operation.getPut().getKey(), 2));
     }
 

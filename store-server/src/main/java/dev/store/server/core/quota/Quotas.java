@@ -1,12 +1,12 @@
 package dev.store.server.core.quota;
 
-import dev.store.api.v1.TxnOp;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ImportLimit;
 import dev.store.api.v1.Quota;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TxnOp;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.keyspace.AppliedListener;

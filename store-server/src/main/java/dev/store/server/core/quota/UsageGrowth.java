@@ -1,16 +1,16 @@
 package dev.store.server.core.quota;
 
-import dev.store.api.v1.KeySelector;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Delete;
+import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.request.Requests;
@@ -63,7 +63,8 @@ final class UsageGrowth {
     private void addBranch(List<TxnOp> operations) {
         Branch branch = new Branch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         Set<List<String>> deleted = isOfRecords() ? QuotaExemptions.deletedEntries(operations) : Set.of();
-        // A deleted entry is archived right after the transaction, and then counts neither with its history nor its last version.
+        // A deleted entry is archived right after the transaction, and then counts neither with its history nor its
+        // last version.
         for (List<String> entry : deleted) {
             branch.deletes.add(records(RecordKind.CONFIG, entry));
             branch.deletes.add(records(RecordKind.CONFIG_VERSION, entry));
@@ -148,7 +149,8 @@ final class UsageGrowth {
 
     /** What a transaction of records adds if its conditions hold. Unlike {@link #net}, it can be negative. */
     static StorageUsage effect(String namespace, List<TxnOp> operations, KeyspaceView view) {
-        UsageGrowth growth = new UsageGrowth(namespace, Command.newBuilder().setArea(Area.AREA_RECORDS).build());
+        UsageGrowth growth = new UsageGrowth(
+                namespace, Command.newBuilder().setArea(Area.AREA_RECORDS).build());
         growth.addBranch(operations);
         Branch branch = growth.branches.get(0);
         StorageUsage sum = StorageUsage.NONE;

@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.service.configuration.reference.ReferenceCheck;
-import java.util.stream.Stream;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigReference;
 import dev.store.api.v1.ConfigReferencesRequest;
@@ -14,6 +12,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.reference.ReferenceGraph;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
@@ -25,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Serves one call of {@code Config.References}. */
 final class ReferenceReads {
@@ -50,8 +50,7 @@ final class ReferenceReads {
             ReferenceCheck check = context.references().check(caller, view);
             read.addUses(check);
             read.addUsers();
-            check.problem(name)
-                    .ifPresent(broken -> read.response.setProblem(broken.message()));
+            check.problem(name).ifPresent(broken -> read.response.setProblem(broken.message()));
             return read.response
                     .setHeader(context.headers().at(view.revision()))
                     .setNeedsApproval(
@@ -65,7 +64,10 @@ final class ReferenceReads {
             response.setUsesWithheld(true);
             return;
         }
-        List<Reference> references = Stream.concat(graph.written(name).stream(), check.references(name, other -> null).stream()).distinct().toList();
+        List<Reference> references = Stream.concat(
+                        graph.written(name).stream(), check.references(name, other -> null).stream())
+                .distinct()
+                .toList();
         response.setMore(references.size() > Limits.CONFIG_PAGE_ENTRIES);
         references.stream().limit(Limits.CONFIG_PAGE_ENTRIES).forEach(reference -> {
             EntryName target = reference.target();

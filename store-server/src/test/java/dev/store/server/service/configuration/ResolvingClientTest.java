@@ -154,14 +154,22 @@ class ResolvingClientTest {
         publish(yaml(app, "v: ${" + db + ":v}"));
         publish(yaml(other, "w: ${" + db + ":w}"));
         try (ConfigSubscriber first = plan(store).resolved().start(this::apply);
-                ConfigSubscriber second = store.config().follow().entry(other).as(Identity.of("i")).resolved().start(this::apply)) {
+                ConfigSubscriber second = store.config()
+                        .follow()
+                        .entry(other)
+                        .as(Identity.of("i"))
+                        .resolved()
+                        .start(this::apply)) {
             first.begun().join();
             second.begun().join();
             awaitRunning(db, 1);
             publish(yaml(db, "{v: 2, w: bad}"));
-            TestCluster.await("the rejection", () -> store.config().receipts(db).join().subscribers().stream().anyMatch(status -> !status.failure().isEmpty()));
+            TestCluster.await("the rejection", () -> store.config().receipts(db).join().subscribers().stream()
+                    .anyMatch(status -> !status.failure().isEmpty()));
 
-            assertThat(store.config().receipts(db).join().subscribers()).singleElement().matches(status -> status.running() == 1);
+            assertThat(store.config().receipts(db).join().subscribers())
+                    .singleElement()
+                    .matches(status -> status.running() == 1);
         }
     }
 

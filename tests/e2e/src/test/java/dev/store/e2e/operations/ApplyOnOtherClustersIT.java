@@ -64,7 +64,8 @@ class ApplyOnOtherClustersIT {
                 write("big/e" + i, "x".repeat(900_000));
             }
             Files.delete(directory.resolve("sh/db.yaml"));
-            assertThat(command.run(apply).output()).contains("only when each step is written", "would break references");
+            assertThat(command.run(apply).output())
+                    .contains("only when each step is written", "would break references");
             write("sh/db.yaml", "b: 1");
             assertThat(command.run("config import " + directory).output()).contains("would break references");
             assertThat(command.succeed("config get pay/app.yaml --resolve")).contains("x: 1");
@@ -78,7 +79,10 @@ class ApplyOnOtherClustersIT {
         write("pay/app.yaml", "x: ${sh/db.yaml:a}");
         try (Cluster one = Cluster.start(1, Map.of())) {
             InProcessCommand command = commandFor(one);
-            String token = JsonParser.parseString(command.succeed("token create ci --role administrator -o json")).getAsJsonObject().get("token").getAsString();
+            String token = JsonParser.parseString(command.succeed("token create ci --role administrator -o json"))
+                    .getAsJsonObject()
+                    .get("token")
+                    .getAsString();
             String apply = "config apply " + directory + " --yes --token " + token;
             command.succeed(apply);
             command.succeed("config approval require pay");
@@ -98,7 +102,8 @@ class ApplyOnOtherClustersIT {
             InProcessCommand command = commandFor(one);
             command.succeed("config publish pay/a one");
             command.succeed("config publish pay/a two --expect ..1");
-            assertThat(command.run("config publish pay/a three --expect ..1").exitCode()).isEqualTo(5);
+            assertThat(command.run("config publish pay/a three --expect ..1").exitCode())
+                    .isEqualTo(5);
             assertThat(command.succeed("config diff pay/a ..1 ..2")).contains("-one", "+two");
             command.succeed("config history pay/a --before ..2");
             command.succeed("config rollback pay/a ..1 --expect ..2");

@@ -1,24 +1,14 @@
 package dev.store.e2e.operations;
 
-import dev.store.e2e.released.InProcessCommand;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.store.api.client.StoreClient;
-import dev.store.api.configuration.ConfigClient;
-import dev.store.api.configuration.ConfigFormat;
-import dev.store.api.configuration.Draft;
-import dev.store.api.configuration.GrayRule;
-import dev.store.api.configuration.Identity;
-import dev.store.api.configuration.Receipts;
-import dev.store.api.discovery.Registration;
-import dev.store.api.locks.HeldLock;
-import dev.store.api.locks.LockSpec;
+
+import dev.store.e2e.released.InProcessCommand;
 import dev.store.harness.Await;
-import dev.store.harness.ChildProcesses;
 import dev.store.harness.Cluster;
 import dev.store.harness.Distribution;
-import dev.store.harness.Node;
 import dev.store.harness.SharedCluster;
 import dev.store.harness.StoreCommand;
+import dev.store.network.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,14 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import dev.store.network.TcpProxy;
 
 /** Tests that {@code store exec} leaves a bad version early, and without a connection. */
 @Timeout(300)
@@ -53,7 +41,9 @@ class ExecCanariesIT {
     @BeforeEach
     void connect(Cluster shared) {
         cluster = shared;
-        store = new InProcessCommand(directory, Map.of("STORE_ENDPOINTS", shared.endpoints(), "STORE_TIMEOUT", "60s", "STORE_NAMESPACE", namespace));
+        store = new InProcessCommand(
+                directory,
+                Map.of("STORE_ENDPOINTS", shared.endpoints(), "STORE_TIMEOUT", "60s", "STORE_NAMESPACE", namespace));
         store.succeed("config publish app/a.env MODE=good");
     }
 
@@ -84,7 +74,10 @@ class ExecCanariesIT {
             awaitLog("good");
             store.succeed("config gray start app/a.env MODE=bad --percent 100");
             awaitLog("good bad");
-            Await.until(WAIT, "the acknowledgement", () -> store.run("config receipts app/a.env").exitCode() == 0);
+            Await.until(
+                    WAIT,
+                    "the acknowledgement",
+                    () -> store.run("config receipts app/a.env").exitCode() == 0);
             proxy.refuse(true);
             proxy.drop();
             Files.createFile(directory.resolve("crash"));
@@ -93,12 +86,20 @@ class ExecCanariesIT {
         Files.delete(directory.resolve("crash"));
         exec(cluster.endpoints(), "--cache-dir,cache,--timeout,1m");
         awaitLog("good bad good");
-        Await.until(WAIT, "the rejection", () -> store.run("config receipts app/a.env").output().contains("was rejected by i-1"));
+        Await.until(WAIT, "the rejection", () -> store.run("config receipts app/a.env")
+                .output()
+                .contains("was rejected by i-1"));
         assertThat(store.succeed("config gray promote app/a.env")).contains("was rejected by i-1", "promoted");
     }
 
     private Process exec(String endpoints, String options) {
-        Map<String, String> environment = Map.of("STORE_CONFIG", directory + "/contexts.yaml", "STORE_ENDPOINTS", endpoints, "STORE_NAMESPACE", namespace);
+        Map<String, String> environment = Map.of(
+                "STORE_CONFIG",
+                directory + "/contexts.yaml",
+                "STORE_ENDPOINTS",
+                endpoints,
+                "STORE_NAMESPACE",
+                namespace);
         String line = "exec,--as,i-1,--entry,app/a.env,--restart,--min-uptime,0s," + options
                 + ",--,sh,-c,echo $MODE >>log; until [ -e crash ]; do sleep 0.1; done; exit 9";
         Process process = new StoreCommand(Distribution.find(), directory, environment)
@@ -110,7 +111,10 @@ class ExecCanariesIT {
     private void awaitLog(String modes) {
         Await.until(WAIT, "the starts " + modes, () -> {
             try {
-                return Files.readString(directory.resolve("log")).replace('\n', ' ').strip().equals(modes);
+                return Files.readString(directory.resolve("log"))
+                        .replace('\n', ' ')
+                        .strip()
+                        .equals(modes);
             } catch (IOException e) {
                 return false;
             }

@@ -119,8 +119,9 @@ class GitCheckoutsIT {
         for (String file : List.of("pay/db.yaml", "local/a")) {
             write("copy/conf/" + file, "decrypted");
         }
-        script("cd copy/conf; python3 -m zipfile -c ../../conf.zip .gitignore pay local; echo decrypted >pay/above; cd ../..;"
-                + " mkdir -p repo/build; cp -a copy repo/build; cd repo; echo build >.gitignore; commit");
+        script(
+                "cd copy/conf; python3 -m zipfile -c ../../conf.zip .gitignore pay local; echo decrypted >pay/above; cd ../..;"
+                        + " mkdir -p repo/build; cp -a copy repo/build; cd repo; echo build >.gitignore; commit");
         for (String source : List.of("conf.zip", "copy/conf", "repo/build/copy/conf")) {
             assertThat(run("config apply --dry-run -n " + namespace + " " + directory.resolve(source), 8))
                     .contains("1 to create", "pay/db.yaml: git ignores it")
@@ -136,7 +137,8 @@ class GitCheckoutsIT {
         write("pay/b", "1");
         apply("--yes", 0);
         script("rm pay/b; mkdir logs; python3 -m zipfile -c conf.zip pay logs");
-        assertThat(config("apply --prune --yes " + directory.resolve("conf.zip"))).contains("1 to delete");
+        assertThat(config("apply --prune --yes " + directory.resolve("conf.zip")))
+                .contains("1 to delete");
     }
 
     @Test

@@ -86,7 +86,9 @@ public final class ChangedValues {
             found.addLines(DROPPED_BACKSLASH, "a single backslash will not arrive; write two");
         }
         if (!found.secret && ConfigTypes.of(version) == ConfigType.CONFIG_TYPE_DOTENV) {
-            found.addLines(DOTENV_VARIABLE, "Store does not expand a variable such as ${NAME}, so it arrives as written; write its value, use ${GROUP/NAME:KEY}, or put it in single quotes");
+            found.addLines(
+                    DOTENV_VARIABLE,
+                    "Store does not expand a variable such as ${NAME}, so it arrives as written; write its value, use ${GROUP/NAME:KEY}, or put it in single quotes");
         }
         found.dollars();
         return found.causes.entrySet().stream()

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.plan;
 
-import dev.store.api.v1.TxnOp;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -12,6 +11,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanStep;
+import dev.store.api.v1.TxnOp;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +43,12 @@ final class PlanOrder {
     private final List<Change> last = new ArrayList<>();
 
     /** @param deletionsFirst whether deletions come as early as they can, to make room in a quota */
-    PlanOrder(String namespace, PlanSource source, List<ConfigPlanItem> items, Predicate<EntryName> needsApproval, boolean deletionsFirst) {
+    PlanOrder(
+            String namespace,
+            PlanSource source,
+            List<ConfigPlanItem> items,
+            Predicate<EntryName> needsApproval,
+            boolean deletionsFirst) {
         this.items = items;
         for (ConfigPlanItem item : items) {
             Change change = null;
@@ -55,7 +60,8 @@ final class PlanOrder {
             ofItems.add(change);
         }
         // An interrupted plan should rather have too much than too little.
-        changes.sort(Comparator.comparing(change -> (change.item.getAction() == Action.ACTION_DELETE) != deletionsFirst));
+        changes.sort(
+                Comparator.comparing(change -> (change.item.getAction() == Action.ACTION_DELETE) != deletionsFirst));
     }
 
     private static int bytes(PlanSource source, ConfigPlanItem item) {

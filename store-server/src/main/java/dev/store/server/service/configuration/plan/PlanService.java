@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.plan;
 
-import dev.store.server.core.quota.Quotas;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -10,6 +9,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.HeapScale;
+import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.BulkReads;
 import dev.store.server.core.read.ReadPool;
 import dev.store.server.service.configuration.publish.ConfigContext;
@@ -54,7 +54,9 @@ public final class PlanService implements AutoCloseable {
                 .build();
         Uploads.Key key = new Uploads.Key(caller.principal(), caller.namespace(), options);
         Uploads.Progress progress = uploads.advance(
-                key, request, parts -> planners.submit(() -> new Planner(context, quotas, caller, options, parts).plan()));
+                key,
+                request,
+                parts -> planners.submit(() -> new Planner(context, quotas, caller, options, parts).plan()));
         CompletableFuture<MadePlan> plan = progress.plan();
         if (plan == null) {
             return CompletableFuture.completedFuture(

@@ -1,8 +1,5 @@
 package dev.store.server.service.configuration.plan;
 
-import dev.store.server.core.quota.Quotas;
-import java.util.function.Function;
-import dev.store.api.v1.TxnOp;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanComparison;
@@ -21,9 +18,11 @@ import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.server.core.quota.Quotas;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.Release;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
@@ -33,6 +32,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -131,8 +131,9 @@ final class Planner {
             Prerequisites prerequisites = release == null
                     ? null
                     : new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
-            Function<Boolean, PlanOrder> orders = deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst)
-                    .divide(prerequisites, options.getForce());
+            Function<Boolean, PlanOrder> orders =
+                    deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst)
+                            .divide(prerequisites, options.getForce());
             PlanOrder order = release != null && quotas.limitsStorage(caller.namespace())
                     ? withinQuota(orders, release.writes(view), view)
                     : orders.apply(false);

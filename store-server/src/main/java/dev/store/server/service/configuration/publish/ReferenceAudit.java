@@ -128,7 +128,8 @@ public final class ReferenceAudit {
 
     /** An import can come from an entry that the caller may not read. */
     private boolean isVisible(EntryName name, Reference reference) {
-        return graph.written(name).contains(reference) || check.references(name, other -> null).contains(reference);
+        return graph.written(name).contains(reference)
+                || check.references(name, other -> null).contains(reference);
     }
 
     private boolean isSecret(EntryName name) {

@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.publish;
 
-import java.util.stream.Collectors;
-import dev.store.api.v1.TxnOp;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -16,6 +14,7 @@ import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigViolation;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
@@ -42,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -163,7 +163,8 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                 .filter(ApprovalCheck::writesConfiguration)
                 .collect(Collectors.partitioningBy(
                         operation -> ApprovalCheck.writtenKey(operation).startsWith(schema),
-                        Collectors.groupingBy(operation -> EntryName.of(caller.namespace(), ApprovalCheck.writtenKey(operation)))));
+                        Collectors.groupingBy(
+                                operation -> EntryName.of(caller.namespace(), ApprovalCheck.writtenKey(operation)))));
     }
 
     /** @param changed the entries that the command changes */

@@ -1,11 +1,9 @@
 package dev.store.server.service.configuration.reference;
 
-import dev.store.api.v1.AccessAction;
 import com.google.common.collect.Sets;
-import java.util.function.Predicate;
-import java.util.LinkedHashSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.records.RecordCommand;
@@ -20,6 +18,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,20 +1,20 @@
 package dev.store.server.service.configuration.reference;
 
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.Map;
-import dev.store.raft.access.PermissionSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.access.PermissionSet;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import dev.store.server.service.configuration.state.ReferenceIndex;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -93,11 +93,14 @@ public final class ReferenceGraph {
     }
 
     private List<Reference> resolveImports(EntryName name) {
-        return stored.withoutGuard(() -> versions(name)
-                .flatMap(content -> Stream.of(false, true)
-                        .filter(canaries -> !canaries || stored.sawCanary())
-                        .flatMap(canaries -> Resolution.resolvedImports(content, stored, PermissionSet.ALL, other -> null, canaries, false).stream()))
-                .toList());
+        return stored.withoutGuard(
+                () -> versions(name)
+                        .flatMap(content -> Stream.of(false, true)
+                                .filter(canaries -> !canaries || stored.sawCanary())
+                                .flatMap(canaries -> Resolution.resolvedImports(
+                                        content, stored, PermissionSet.ALL, other -> null, canaries, false)
+                                        .stream()))
+                        .toList());
     }
 
     private Stream<Content> versions(EntryName name) {
@@ -128,7 +131,9 @@ public final class ReferenceGraph {
 
     /** Like {@link #references}, but without those that depend on an entry that this member cannot decrypt. */
     public List<Reference> knownReferences(EntryName name) {
-        return ifDecrypted(() -> references(name)).or(() -> ifDecrypted(() -> written(name))).orElse(List.of());
+        return ifDecrypted(() -> references(name))
+                .or(() -> ifDecrypted(() -> written(name)))
+                .orElse(List.of());
     }
 
     private Optional<List<Reference>> ifDecrypted(Supplier<List<Reference>> references) {
@@ -149,7 +154,8 @@ public final class ReferenceGraph {
             return users;
         }
         List<EntryName> keys = targets.stream()
-                .flatMap(target -> Stream.of(target, target.wholeGroup(), marker(target.namespace()).indexKey()))
+                .flatMap(target -> Stream.of(
+                        target, target.wholeGroup(), marker(target.namespace()).indexKey()))
                 .distinct()
                 .toList();
         List<EntryName> unscanned = index().candidates(keys.get(0).namespace(), keys, users);

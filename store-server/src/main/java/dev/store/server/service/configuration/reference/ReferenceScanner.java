@@ -1,10 +1,9 @@
 package dev.store.server.service.configuration.reference;
 
-import dev.store.server.core.spring.FlatProperties;
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
+import dev.store.server.core.spring.FlatProperties;
 import dev.store.server.core.spring.ImportLocation;
 import dev.store.server.core.spring.Property;
 import dev.store.server.core.spring.SpringJson;
@@ -23,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -209,7 +209,9 @@ final class ReferenceScanner {
         if (location.text().contains("${")) {
             addComputedImport(location.text().replaceFirst("^optional:(\\./)?|^\\./", ""));
         } else if (location.kind() == ImportLocation.Kind.APPLICATION) {
-            boolean required = !location.optional() && !location.group().equals(name.group()) && !location.text().equals("store:");
+            boolean required = !location.optional()
+                    && !location.group().equals(name.group())
+                    && !location.text().equals("store:");
             add(location.group(), Reference.ANY, required ? Kind.IMPORT : Kind.OPTIONAL_IMPORT);
         } else if (NAME.matcher(location.name()).matches()) {
             add(location.group(), location.name(), location.isRequired() ? Kind.IMPORT : Kind.OPTIONAL_IMPORT);

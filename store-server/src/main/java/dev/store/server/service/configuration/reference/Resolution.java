@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.reference;
 
-import java.util.Optional;
-import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -19,9 +17,11 @@ import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -121,7 +121,8 @@ final class Resolution {
                 // A name that the entry does not spell out may come from a secret.
                 String shown = content.references().contains(reference)
                         ? reason
-                        : SpringNames.IMPORT + ": a location from a placeholder (expected: one that names a usable entry)";
+                        : SpringNames.IMPORT
+                                + ": a location from a placeholder (expected: one that names a usable entry)";
                 failures.add(new Failure(reference.target().toString(), shown, null, certain));
             }
         }
@@ -156,8 +157,11 @@ final class Resolution {
 
     private Content resolved(Content content) {
         ConfigEntry entry = content.entry();
-        String text = resolve(content.name(), ConfigTypes.of(entry), entry.getContent().toStringUtf8());
-        return new Content(content.name(), entry.toBuilder().setContent(ByteString.copyFromUtf8(text)).build());
+        String text = resolve(
+                content.name(), ConfigTypes.of(entry), entry.getContent().toStringUtf8());
+        return new Content(
+                content.name(),
+                entry.toBuilder().setContent(ByteString.copyFromUtf8(text)).build());
     }
 
     private List<Failure> placeholderFailures(Content content) {
@@ -235,7 +239,10 @@ final class Resolution {
         if (type == ConfigType.CONFIG_TYPE_TEXT || type == ConfigType.CONFIG_TYPE_XML) {
             return subject + " (expected: an entry of type yaml, properties, json, toml, ini or dotenv)";
         }
-        if (!isHidden(target) && resolvedIfKnown(target).filter(ReferenceScanner::isRejectedBySpring).isPresent()) {
+        if (!isHidden(target)
+                && resolvedIfKnown(target)
+                        .filter(ReferenceScanner::isRejectedBySpring)
+                        .isPresent()) {
             return subject + " (expected: an entry that Spring can read, without " + SpringNames.PROFILES + ")";
         }
         return imported.size() > MAX_IMPORTS || failures(target).isEmpty()

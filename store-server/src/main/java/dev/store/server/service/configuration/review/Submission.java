@@ -168,7 +168,11 @@ final class Submission implements Change<ReviewSubmitResponse> {
 
     /** The usual approver of a group does not even see a request that also changes another. */
     private static List<String> approvers(StoredRequest stored) {
-        List<String> groups = stored.targets().stream().map(EntryName::group).distinct().sorted().toList();
+        List<String> groups = stored.targets().stream()
+                .map(EntryName::group)
+                .distinct()
+                .sorted()
+                .toList();
         if (groups.size() < 2) {
             return List.of();
         }
@@ -182,9 +186,10 @@ final class Submission implements Change<ReviewSubmitResponse> {
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
-                .addAllWarnings(Stream.of(stored.record().getWarningsList(), trial.warnings(), references, approvers(stored))
-                        .flatMap(Collection::stream)
-                        .distinct()
-                        .toList());
+                .addAllWarnings(
+                        Stream.of(stored.record().getWarningsList(), trial.warnings(), references, approvers(stored))
+                                .flatMap(Collection::stream)
+                                .distinct()
+                                .toList());
     }
 }

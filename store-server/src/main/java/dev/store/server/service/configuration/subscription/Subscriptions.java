@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.subscription;
 
-import java.util.function.BinaryOperator;
-import java.util.Comparator;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
@@ -14,12 +12,14 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Indexes this member's configuration subscribers by entry and group. The thread that updates the in-memory view only
@@ -170,9 +170,13 @@ public final class Subscriptions implements ConfigView.Listener {
         for (ConfigSubscriberState subscriber : subscribers(name)) {
             ConfigReceipt status = subscriber.instance().id().isEmpty()
                     ? null
-                    : subscriber.rolloutStatus(name, view).map(row -> row.setMember(member).build()).orElse(null);
+                    : subscriber
+                            .rolloutStatus(name, view)
+                            .map(row -> row.setMember(member).build())
+                            .orElse(null);
             if (status != null && using.contains(subscriber)) {
-                ofUsers.merge(List.of(subscriber.principal(), status.getInstance()), status, BinaryOperator.maxBy(WORSE));
+                ofUsers.merge(
+                        List.of(subscriber.principal(), status.getInstance()), status, BinaryOperator.maxBy(WORSE));
             } else if (status != null) {
                 rolloutStatus.add(status);
             }

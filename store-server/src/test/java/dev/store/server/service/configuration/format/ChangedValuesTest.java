@@ -135,7 +135,10 @@ class ChangedValuesTest {
     @Test
     void aVariableInDotenvIsNotExpanded() {
         String content = "A=1\nB=\"${A}\"\nC=x$A/y\nD='${A}'\nE=${g/n:k}\n# F=${A}\nG=5$ # ${A}\nH=${A:-1}";
-        ConfigEntry version = ConfigEntry.newBuilder().setTextType(ConfigType.CONFIG_TYPE_DOTENV).setContent(ByteString.copyFromUtf8(content)).build();
+        ConfigEntry version = ConfigEntry.newBuilder()
+                .setTextType(ConfigType.CONFIG_TYPE_DOTENV)
+                .setContent(ByteString.copyFromUtf8(content))
+                .build();
 
         assertThat(ChangedValues.in(new EntryName("default", "g", "a.env"), version))
                 .singleElement()

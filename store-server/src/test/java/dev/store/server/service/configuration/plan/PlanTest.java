@@ -1,17 +1,12 @@
 package dev.store.server.service.configuration.plan;
 
-import static dev.store.server.service.configuration.ConfigCalls.typed;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import dev.store.server.testing.TestCluster;
-import dev.store.api.v1.ConfigType;
-import dev.store.api.v1.SetQuotaRequest;
-import dev.store.api.v1.QuotasGrpc;
-import dev.store.api.v1.Quota;
 import static dev.store.server.service.configuration.ConfigCalls.key;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
 import static dev.store.server.service.configuration.plan.PlanCalls.source;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -27,9 +22,14 @@ import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigSource;
+import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
+import dev.store.api.v1.SetQuotaRequest;
 import dev.store.seeds.Cases;
 import dev.store.server.service.configuration.plan.PlanCalls.Planned;
 import dev.store.server.testing.OneNode;
+import dev.store.server.testing.TestCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -290,7 +290,10 @@ class PlanTest extends OneNode {
                 Map.of("o/x.yml", "spring.profiles: a", "team/web.yml", "a: 1"))) {
             refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(with(kept, others)));
         }
-        assertThat(apply(with(kept, Map.of("o/x.yml", "a: 2", "team/other.yml", "a: 1"))).summary().getWarningsList()).isEmpty();
+        assertThat(apply(with(kept, Map.of("o/x.yml", "a: 2", "team/other.yml", "a: 1")))
+                        .summary()
+                        .getWarningsList())
+                .isEmpty();
     }
 
     private static Map<String, String> with(Map<String, String> some, Map<String, String> others) {
@@ -319,17 +322,23 @@ class PlanTest extends OneNode {
         IntStream.range(0, MANY).forEach(i -> moved.put("new/e" + i, content));
         limitKeys(4L * MANY - 1);
         refused(ErrorCode.QUOTA_EXCEEDED, () -> plan(moved));
-        refused(ErrorCode.QUOTA_EXCEEDED, () -> PlanCalls.plan(config(), request(moved).setMode(ConfigPlanRequest.Mode.MODE_DRY_RUN)));
+        refused(
+                ErrorCode.QUOTA_EXCEEDED,
+                () -> PlanCalls.plan(config(), request(moved).setMode(ConfigPlanRequest.Mode.MODE_DRY_RUN)));
         limitKeys(4L * MANY);
         apply(moved);
     }
 
     private void limitKeys(long keys) {
         QuotasGrpc.QuotasBlockingStub quotas = QuotasGrpc.newBlockingStub(node().channel());
-        var unused = quotas.setQuota(SetQuotaRequest.newBuilder().setNamespace(namespace()).setQuota(Quota.newBuilder().setKeys(keys)).build());
+        var unused = quotas.setQuota(SetQuotaRequest.newBuilder()
+                .setNamespace(namespace())
+                .setQuota(Quota.newBuilder().setKeys(keys))
+                .build());
         // A member lets every write pass until it has counted the usage.
         ConfigPlanRequest.Builder probe = request(Map.of());
-        IntStream.range(0, 3 * MANY).forEach(i -> probe.getSourceBuilder().addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
+        IntStream.range(0, 3 * MANY).forEach(i -> probe.getSourceBuilder()
+                .addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
         TestCluster.await("the quota", () -> catchThrowable(() -> PlanCalls.plan(config(), probe)) != null);
     }
 }

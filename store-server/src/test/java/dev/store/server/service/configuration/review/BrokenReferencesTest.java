@@ -151,10 +151,17 @@ class BrokenReferencesTest extends ReferringNode {
                 text("parts/whole", "spring.config.import: store:o/x.yml").setSecret(true),
                 yaml("spring/shop.yml", "${parts/whole}"));
 
-        assertThat(references("root", "o/x.yml").getUsedByList()).extracting(ConfigUser::getKey).containsExactly(key("spring/shop.yml"));
-        assertThat(references("root", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("parts", "o");
-        assertThat(references("carol", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("parts");
-        assertThat(subjects(config("root").delete(deletion("o/x.yml")).getWarningsList())).containsExactly("spring/shop.yml");
+        assertThat(references("root", "o/x.yml").getUsedByList())
+                .extracting(ConfigUser::getKey)
+                .containsExactly(key("spring/shop.yml"));
+        assertThat(references("root", "spring/shop.yml").getUsesList())
+                .extracting(ConfigReference::getGroup)
+                .containsExactly("parts", "o");
+        assertThat(references("carol", "spring/shop.yml").getUsesList())
+                .extracting(ConfigReference::getGroup)
+                .containsExactly("parts");
+        assertThat(subjects(config("root").delete(deletion("o/x.yml")).getWarningsList()))
+                .containsExactly("spring/shop.yml");
         assertThat(subjects(own(report("root").getBrokenList()))).containsExactly("spring/shop.yml");
     }
 
