@@ -6,9 +6,9 @@ import dev.store.e2e.released.InProcessCommand;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.Distribution;
+import dev.store.harness.Node;
 import dev.store.harness.SharedCluster;
 import dev.store.harness.StoreCommand;
-import dev.store.network.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ class ExecCanariesIT {
 
     @Test
     void anAbortAndARollbackEndTheWaitForReadiness() {
-        exec(cluster.endpoints(), "--ready,test $MODE = good,--ready-timeout,1h");
+        exec("--ready,test $MODE = good,--ready-timeout,1h");
         awaitLog("good");
         store.succeed("config gray start app/a.env MODE=bad --percent 100");
         awaitLog("good bad");
@@ -68,23 +68,24 @@ class ExecCanariesIT {
 
     @Test
     void aCrashWithoutAConnectionRevertsTheCacheAndIsReportedLater() throws Exception {
-        String endpoint = cluster.endpoints().split(",", -1)[0];
-        try (TcpProxy proxy = TcpProxy.to(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)))) {
-            Process exec = exec(proxy.endpoint(), "--cache-dir,cache,--timeout,3s");
-            awaitLog("good");
-            store.succeed("config gray start app/a.env MODE=bad --percent 100");
-            awaitLog("good bad");
-            Await.until(
-                    WAIT,
-                    "the acknowledgement",
-                    () -> store.run("config receipts app/a.env").exitCode() == 0);
-            proxy.refuse(true);
-            proxy.drop();
+        Process exec = exec("--cache-dir,cache,--timeout,5s");
+        awaitLog("good");
+        store.succeed("config gray start app/a.env MODE=bad --percent 100");
+        awaitLog("good bad");
+        Await.until(
+                WAIT,
+                "the acknowledgement",
+                () -> store.run("config receipts app/a.env").exitCode() == 0);
+        cluster.nodes().forEach(Node::pause);
+        try {
             Files.createFile(directory.resolve("crash"));
             assertThat(exec.waitFor()).isEqualTo(9);
+        } finally {
+            cluster.nodes().forEach(Node::resume);
         }
+        cluster.awaitReady(WAIT);
         Files.delete(directory.resolve("crash"));
-        exec(cluster.endpoints(), "--cache-dir,cache,--timeout,1m");
+        exec("--cache-dir,cache,--timeout,1m");
         awaitLog("good bad good");
         Await.until(WAIT, "the rejection", () -> store.run("config receipts app/a.env")
                 .output()
@@ -92,12 +93,12 @@ class ExecCanariesIT {
         assertThat(store.succeed("config gray promote app/a.env")).contains("was rejected by i-1", "promoted");
     }
 
-    private Process exec(String endpoints, String options) {
+    private Process exec(String options) {
         Map<String, String> environment = Map.of(
                 "STORE_CONFIG",
                 directory + "/contexts.yaml",
                 "STORE_ENDPOINTS",
-                endpoints,
+                cluster.endpoints(),
                 "STORE_NAMESPACE",
                 namespace);
         String line = "exec,--as,i-1,--entry,app/a.env,--restart,--min-uptime,0s," + options
