@@ -216,6 +216,29 @@ class ResolvingClientTest {
         }
     }
 
+    @Test
+    void aSubscriberStaysInTheStatusOfASecretUntilItRunsAVersionWithoutIt() throws Exception {
+        publish(secret("v: 1"));
+        publish(yaml(app, "v: ${" + db + ":v}"));
+        try (OlderMember member = new OlderMember(cluster.node(0), true);
+                StoreClient client = StoreClient.connect(member.endpoint());
+                ConfigSubscriber subscriber = plan(client).resolved().start(this::apply)) {
+            subscriber.begun().join();
+            awaitRunning(db, 1);
+            publish(yaml(app, "v: bad"));
+            TestCluster.await("the rejection", () -> !member.failures().isEmpty());
+            publish(secret("v: 2"));
+            assertThat(running(db)).isEqualTo(1);
+
+            member.restart(true, () -> TestCluster.await("the disconnection", () -> running(db) == -1));
+            awaitRunning(db, 1);
+
+            publish(yaml(app, "v: good"));
+            awaitRunning(app, 3);
+            assertThat(running(db)).isEqualTo(-1);
+        }
+    }
+
     private ConfigPlan plan(StoreClient client) {
         return client.config().follow().entry(app).as(Identity.of("i"));
     }

@@ -11,6 +11,7 @@ import dev.store.raft.access.AccessTable;
 import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
@@ -59,7 +60,7 @@ public final class ConfigDelivery extends Subscription {
         super(stream);
         ConfigRequests.subscription(request);
         ConfigSubscriberState made =
-                new ConfigSubscriberState(caller.in(request.getNamespace()), request, stream::wake, onStop);
+                new ConfigSubscriberState(caller.in(request.getNamespace()), request, name -> context.authorizer().permissions(caller).allows(ConfigPermissions.readPermission(name)), stream::wake, onStop);
         this.context = context;
         this.caller = caller;
         this.filter = context.authorizer().filter(caller, SubscriberContext.SUBSCRIBE);

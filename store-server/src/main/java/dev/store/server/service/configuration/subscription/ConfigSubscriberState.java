@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +46,12 @@ final class ConfigSubscriberState {
     /** How many deleted entries of subscribed groups keep their rollout status. */
     private static final int MAX_DELETED = Limits.CONFIG_RELEASE_ENTRIES;
 
-    private record Running(long version, long atMs, String failure) {}
+    /** The last accepted delivery of an entry, and the time and the failure of the last acknowledgement. */
+    private record Running(long version, String resolution, long atMs, String failure) {}
 
     private final String namespace;
     private final String principal;
+    private final Predicate<EntryName> mayRead;
     private final ConfigInstance description;
     private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>(2);
@@ -85,10 +88,12 @@ final class ConfigSubscriberState {
      * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
      *
      * @param subscription the validated request
+     * @param mayRead whether the caller may read an entry now
      * @param onWork runs on the feed thread when a change is queued
      * @param onStop runs when the node stops
      */
-    ConfigSubscriberState(Caller caller, ConfigSubscription subscription, Runnable onWork, Runnable onStop) {
+    ConfigSubscriberState(Caller caller, ConfigSubscription subscription, Predicate<EntryName> mayRead, Runnable onWork, Runnable onStop) {
+        this.mayRead = mayRead;
         this.principal = caller.principal();
         this.namespace = caller.namespace();
         this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());
@@ -338,8 +343,8 @@ final class ConfigSubscriberState {
         running.put(
                 name,
                 failure.isEmpty()
-                        ? new Running(ack.getVersion(), atMs, "")
-                        : new Running(before == null ? 0 : before.version, atMs, failure));
+                        ? new Running(ack.getVersion(), used == null ? "" : ack.getResolution(), atMs, "")
+                        : new Running(before == null ? 0 : before.version, before == null ? "" : before.resolution, atMs, failure));
         if (used != null) {
             return used.acknowledged(name, ack, failure, atMs);
         }
@@ -362,12 +367,30 @@ final class ConfigSubscriberState {
         }
         if (used != null) {
             ways.addAll(used.rolloutStatus(name));
+            ways.addAll(formerUses(name, used));
         }
         return ways.stream()
                 .min(Comparator.comparing(
                                 (ConfigReceipt.Builder way) -> way.getFailure().isEmpty())
                         .thenComparing(way -> way.getRunningVersion() == target))
                 .map(worst -> worst.setInstance(description).setMeantVersion(target));
+    }
+
+    /**
+     * The status of an entry that only the running deliveries still use, because the subscriber has not accepted the newer ones. The
+     * acknowledged ids tell that also after a reconnection. They come from the client, so they count only for an entry that it may read.
+     */
+    private List<ConfigReceipt.Builder> formerUses(EntryName name, UsedEntries uses) {
+        List<ConfigReceipt.Builder> ways = new ArrayList<>();
+        running.forEach((outer, run) -> {
+            if (!run.resolution.isEmpty() && !run.resolution.equals(uses.id(outer))) {
+                long version = ResolutionIds.versions(run.resolution, List.of(name)).getOrDefault(name, 0L);
+                if (version != 0 && !uses.isUsedBy(name, outer) && mayRead.test(name)) {
+                    ways.add(ConfigReceipt.newBuilder().setSentVersion(version).setRunningVersion(version).setAcknowledgedAtMs(run.atMs));
+                }
+            }
+        });
+        return ways;
     }
 
     private ConfigReceipt.Builder ownStatus(EntryName name, ConfigView view) {

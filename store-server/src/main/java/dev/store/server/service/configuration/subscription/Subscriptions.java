@@ -167,14 +167,18 @@ public final class Subscriptions implements ConfigView.Listener {
         List<ConfigReceipt> rolloutStatus = new ArrayList<>();
         // An instance can use an entry through the placeholders of several subscriptions, and gets one row for them.
         Map<List<Object>, ConfigReceipt> ofUsers = new HashMap<>();
-        for (ConfigSubscriberState subscriber : subscribers(name)) {
+        Set<ConfigSubscriberState> indexed = subscribers(name);
+        // Any resolving subscriber may still run a delivery that used the entry.
+        Set<ConfigSubscriberState> candidates = new HashSet<>(indexed);
+        all.stream().filter(other -> other.used() != null && other.namespace().equals(name.namespace())).forEach(candidates::add);
+        for (ConfigSubscriberState subscriber : candidates) {
             ConfigReceipt status = subscriber.instance().id().isEmpty()
                     ? null
                     : subscriber
                             .rolloutStatus(name, view)
                             .map(row -> row.setMember(member).build())
                             .orElse(null);
-            if (status != null && using.contains(subscriber)) {
+            if (status != null && (using.contains(subscriber) || !indexed.contains(subscriber))) {
                 ofUsers.merge(
                         List.of(subscriber.principal(), status.getInstance()), status, BinaryOperator.maxBy(WORSE));
             } else if (status != null) {

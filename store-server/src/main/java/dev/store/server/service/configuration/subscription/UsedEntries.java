@@ -169,6 +169,10 @@ final class UsedEntries {
         return List.copyOf(users.keySet());
     }
 
+    synchronized boolean isUsedBy(EntryName used, EntryName outer) {
+        return users.getOrDefault(used, Set.of()).contains(outer);
+    }
+
     /** The outer entries that use an entry. */
     synchronized List<EntryName> usersOf(EntryName used) {
         return List.copyOf(users.getOrDefault(used, Set.of()));
