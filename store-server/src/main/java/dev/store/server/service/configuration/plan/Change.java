@@ -22,6 +22,9 @@ final class Change {
     /** The same, so that no entry violates its schema. */
     final Set<Change> schemaPrerequisites = new LinkedHashSet<>();
 
+    /** The changes that reach the same reader as this one. They are reviewed together, and share a step if they fit. */
+    final Set<Change> companions = new LinkedHashSet<>();
+
     /** For the update of a schema: the change that deletes the old schema first, if one is needed. */
     @Nullable
     Change detach;

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.plan;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,13 @@ final class ChangeGraph {
     /** The sets of changes that are connected in either direction. */
     List<List<Change>> relatedSets() {
         return partition(changes, change -> Stream.concat(change.prerequisites().stream(), dependents(change).stream())
+                .toList());
+    }
+
+    /** Like {@link #relatedSets}, but companions connect changes too. */
+    List<List<Change>> releases() {
+        return partition(changes, change -> Stream.of(change.prerequisites(), dependents(change), change.companions)
+                .flatMap(Collection::stream)
                 .toList());
     }
 

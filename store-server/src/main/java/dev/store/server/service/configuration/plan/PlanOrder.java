@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides the changes of a plan into steps, so that every step leaves a valid state.
  *
- * <p>A change is reviewed if a rule covers it, or if it is related to such a change by prerequisites. The other changes come
+ * <p>A change is reviewed if a rule covers it, or if it is related to such a change by prerequisites or references. The other changes come
  * first, and are written directly. Related changes share a step whenever they fit into one.
  */
 final class PlanOrder {
@@ -82,22 +83,31 @@ final class PlanOrder {
             prerequisites.link(changes);
         }
         List<List<Change>> atomic = atomicSets(force);
-        List<List<Change>> related = new ChangeGraph(changes).relatedSets();
-        Map<Change, List<List<Change>>> partsOfFirst = new HashMap<>();
-        Map<Change, Change> firstOfRelated = new HashMap<>();
-        related.forEach(set -> set.forEach(change -> firstOfRelated.put(change, set.get(0))));
-        atomic.forEach(set -> partsOfFirst
-                .computeIfAbsent(firstOfRelated.get(set.get(0)), unused -> new ArrayList<>())
-                .add(set));
+        ChangeGraph graph = new ChangeGraph(changes);
+        List<List<Change>> related = graph.relatedSets();
+        List<List<Change>> releases = graph.releases();
+        Function<List<Change>, Stream<List<Change>>> intoRelated = splitter(releases, related);
+        Function<List<Change>, Stream<List<Change>>> intoAtomic = splitter(related, atomic);
         for (boolean reviewed : new boolean[] {false, true}) {
             last.clear();
-            related.stream()
+            releases.stream()
                     .filter(set -> set.stream().anyMatch(change -> change.needsApproval) == reviewed)
-                    .flatMap(set ->
-                            fit(set) ? Stream.of(set) : Objects.requireNonNull(partsOfFirst.get(set.get(0))).stream())
+                    .flatMap(intoRelated)
+                    .flatMap(intoAtomic)
                     .forEach(set -> add(set, reviewed));
         }
         return this;
+    }
+
+    /** Returns a function that replaces one of the sets with its parts if it does not fit into a step. */
+    private static Function<List<Change>, Stream<List<Change>>> splitter(List<List<Change>> sets, List<List<Change>> parts) {
+        Map<Change, Change> firstOfSet = new HashMap<>();
+        sets.forEach(set -> set.forEach(change -> firstOfSet.put(change, set.get(0))));
+        Map<Change, List<List<Change>>> partsOfFirst = new HashMap<>();
+        parts.forEach(part -> partsOfFirst
+                .computeIfAbsent(firstOfSet.get(part.get(0)), unused -> new ArrayList<>())
+                .add(part));
+        return set -> fit(set) ? Stream.of(set) : Objects.requireNonNull(partsOfFirst.get(set.get(0))).stream();
     }
 
     List<ConfigPlanStep> steps() {

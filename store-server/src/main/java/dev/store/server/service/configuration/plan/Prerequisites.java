@@ -1,6 +1,10 @@
 package dev.store.server.service.configuration.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.graph.Traverser;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
@@ -11,13 +15,16 @@ import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.ConfigView;
+import dev.store.server.service.configuration.state.Reference;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +56,44 @@ record Prerequisites(
                     .map(schemas::get)
                     .filter(Objects::nonNull)
                     .forEach(schema -> linkSchema(entry, schema, Objects.requireNonNull(newSchemas.get(schema))));
+        }
+        linkCompanions(entries);
+    }
+
+    /**
+     * Joins the changes that reach one reader through old or new references, such as a user name and its password. Each may work
+     * without the other, but that state is in no source.
+     */
+    private void linkCompanions(Map<EntryName, Change> entries) {
+        Set<EntryName> affected = new LinkedHashSet<>(entries.keySet());
+        affected.addAll(references.users(entries.keySet()));
+        // A node is the name of an affected entry, or a pattern.
+        SetMultimap<EntryName, EntryName> neighbors = LinkedHashMultimap.create();
+        BiConsumer<EntryName, EntryName> join = (one, other) -> {
+            neighbors.put(one, other);
+            neighbors.put(other, one);
+        };
+        Set<Reference> patterns = new HashSet<>();
+        for (EntryName user : affected) {
+            for (Reference reference : Iterables.concat(references.references(user, name -> null), references.references(user, proposed::get))) {
+                if (reference.isPattern() && reference.isImport() && patterns.add(reference)) {
+                    affected.stream().filter(reference::matches).forEach(match -> join.accept(reference.target(), match));
+                }
+                if (affected.contains(reference.target()) || neighbors.containsKey(reference.target())) {
+                    join.accept(user, reference.target());
+                }
+            }
+        }
+        for (Change first : entries.values()) {
+            if (first.companions.isEmpty()) {
+                for (EntryName name : Traverser.<EntryName>forGraph(neighbors::get).breadthFirst(first.name)) {
+                    Change other = entries.get(name);
+                    if (other != null) {
+                        first.companions.add(other);
+                        other.companions.add(first);
+                    }
+                }
+            }
         }
     }
 

@@ -325,9 +325,9 @@ public final class ReferenceCheck {
         return List.copyOf(all);
     }
 
-    /** The stored entries that refer to an entry, transitively. */
-    public Set<EntryName> users(EntryName name) {
-        return graph.users(List.of(name));
+    /** The stored entries that refer to one of some entries, transitively. */
+    public Set<EntryName> users(Set<EntryName> names) {
+        return graph.users(names);
     }
 
     /** Makes a command conditional on every stored entry that this check has read (or found missing) being unchanged. */

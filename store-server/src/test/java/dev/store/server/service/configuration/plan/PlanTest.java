@@ -341,4 +341,14 @@ class PlanTest extends OneNode {
                 .addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
         TestCluster.await("the quota", () -> catchThrowable(() -> PlanCalls.plan(config(), probe)) != null);
     }
+
+    @Test
+    void anEntryAndTheValueThatItUsesShareAStepOfALargePlan() {
+        apply(Map.of("a/app", "p: ${z/db:p}\nuser: old", "z/db", "p: old"));
+
+        Planned plan = plan(many("1", Map.of("a/app", "p: ${z/db:p}\nuser: new", "z/db", "p: new")));
+
+        assertThat(plan.steps()).hasSize(2);
+        assertThat(plan.steps().get(0).getDraftsList()).extracting(draft -> draft.getKey().getGroup()).contains("a", "z");
+    }
 }

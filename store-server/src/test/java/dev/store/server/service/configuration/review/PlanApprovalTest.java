@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests plans under approval rules, and with narrow permissions. */
 class PlanApprovalTest extends OneReviewNode {
@@ -219,5 +221,24 @@ class PlanApprovalTest extends OneReviewNode {
                         "dave", ReviewChange.newBuilder().setApply(dry.steps().get(0))));
         long id = submit("alice", ReviewChange.newBuilder().setApply(dry.steps().get(0)));
         refused(ErrorCode.PERMISSION_DENIED, () -> review("dave").approve(decision(id)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pay", "vault", "names"})
+    void changesThatReachOneReaderAreReviewedTogetherEvenIfEachWouldWorkAlone(String ruled) {
+        Function<String, Map<String, String>> commit = value -> Map.of(
+                "vault/db", "password: " + value,
+                "names/db", "user: " + value,
+                "team/shop.yml", "a: " + value,
+                "pay/app", "p: ${vault/db:password}\nhost: " + value,
+                "spring/shop.yml", "{spring.config.import: 'store:team/', u: '${names/db:user}', p: '${vault/db:password}'}",
+                "web/a", "unrelated: " + value);
+        PlanCalls.apply(config("alice"), pruning(namespace, source(commit.apply("old"))));
+        require(ruled);
+
+        Planned plan = plan("alice", commit.apply("new"));
+
+        assertThat(plan.summary().getStepsList()).extracting(ConfigPlanStep::getNeedsApproval).containsExactly(false, true);
+        assertThat(plan.steps().get(0).getDraftsList()).extracting(draft -> draft.getKey().getGroup()).containsExactly("web");
     }
 }
