@@ -4,6 +4,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.server.core.spring.ImportLocation;
 import dev.store.server.core.spring.Property;
+import dev.store.server.core.spring.SpringPlaceholders;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class ConfigLoader {
     static final int MAX_DOCUMENTS = 2_000;
     static final int MAX_IMPORTS = 100;
-    private static final int MAX_DIRECTIVE_CHARACTERS = 100_000;
 
     private final SpringEntrySource entries;
     private final ConfigRequest request;
@@ -45,7 +45,7 @@ final class ConfigLoader {
     private ConfigLoader(SpringEntrySource entries, ConfigRequest request, String group) {
         this.entries = entries;
         this.request = request;
-        this.placeholders = new SpringPlaceholders(this::lookUp, MAX_DIRECTIVE_CHARACTERS, entries.budget());
+        this.placeholders = new SpringPlaceholders(this::lookUp, SpringPlaceholders.MAX_DIRECTIVE_CHARACTERS, entries.budget()::charge, SpringErrors::badRequest);
         this.root = new ImportNode.Children(List.of(ImportLocation.root(group)));
     }
 

@@ -26,7 +26,7 @@ final class Directives {
     static final String ON_CLOUD_PLATFORM = "spring.config.activate.on-cloud-platform";
     static final String CLOUD_PLATFORM = "spring.main.cloud-platform";
     static final String PROFILES = SpringNames.PROFILES;
-    static final String ACTIVE = "spring.profiles.active";
+    static final String ACTIVE = SpringNames.ACTIVE_PROFILES;
     static final String DEFAULT = "spring.profiles.default";
     static final String INCLUDE = "spring.profiles.include";
     static final String GROUP = "spring.profiles.group";
@@ -45,7 +45,7 @@ final class Directives {
     Directives(String source, Map<String, Property> properties) {
         this.source = source;
         properties.forEach((name, property) -> {
-            String uniform = name.regionMatches(true, 0, "spring", 0, "spring".length()) ? uniform(name) : "";
+            String uniform = SpringNames.directive(name);
             if (RELEVANT.matcher(uniform).matches()) {
                 values.putIfAbsent(uniform, property.text());
             }

@@ -1,5 +1,6 @@
 package dev.store.server.compat.spring;
 
+import dev.store.server.core.spring.SpringPlaceholders;
 import dev.store.server.core.spring.Yaml11;
 import java.util.List;
 import java.util.Map;

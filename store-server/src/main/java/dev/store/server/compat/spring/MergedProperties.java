@@ -2,6 +2,7 @@ package dev.store.server.compat.spring;
 
 import dev.store.api.Limits;
 import dev.store.server.core.spring.Property;
+import dev.store.server.core.spring.SpringPlaceholders;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +61,8 @@ final class MergedProperties {
                     return text(name, all.get(name));
                 },
                 4L * Limits.CONFIG_TREE_BYTES,
-                budget);
+                budget::charge,
+                SpringErrors::badRequest);
     }
 
     private static @Nullable String text(String name, @Nullable Property property) {

@@ -8,9 +8,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.server.core.spring.Property;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
+import dev.store.server.service.configuration.state.ReferenceIndex;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One version of an entry in plain text, with what has been parsed of it so far. Not thread-safe. */
 final class Content {
+    /** Replaces each value of a hidden secret. It fits at any position, and can be recognized in a result. */
+    static final String BLANK = "907090709";
+
     private final EntryName name;
     private final ConfigEntry entry;
     private @Nullable List<Reference> references;
@@ -25,6 +30,8 @@ final class Content {
     private boolean parsed;
     private @Nullable Boolean mayGainImports;
     private @Nullable Content blanked;
+    private @Nullable List<Map<String, Property>> springDocuments;
+    private boolean parsedForSpring;
 
     Content(EntryName name, ConfigEntry entry) {
         this.name = name;
@@ -53,7 +60,7 @@ final class Content {
     /** Whether the resolved content can have imports that {@link #references} lacks. */
     boolean mayGainImports() {
         if (mayGainImports == null) {
-            mayGainImports = hasPlaceholders() && ReferenceScanner.mayGainImports(this);
+            mayGainImports = ReferenceIndex.mayRefer(entry.getContent()) && SpringImports.mayGainImports(this);
         }
         return mayGainImports;
     }
@@ -67,13 +74,23 @@ final class Content {
         return tree;
     }
 
+    /** The properties that Spring reads; null if it cannot read the content. */
+    @Nullable
+    List<Map<String, Property>> springDocuments() {
+        if (!parsedForSpring) {
+            springDocuments = SpringImports.parse(this);
+            parsedForSpring = true;
+        }
+        return springDocuments;
+    }
+
     /** A copy with the same keys and harmless values. Whether a value fits somewhere would reveal its length and its characters. */
     Content blanked() {
         if (blanked == null) {
             JsonNode values = tree();
             blanked = new Content(
                     name,
-                    entry.toBuilder().setContent(ByteString.copyFromUtf8("0")).build());
+                    entry.toBuilder().setContent(ByteString.copyFromUtf8(BLANK)).build());
             blanked.tree = values == null ? null : blank(values, new IdentityHashMap<>());
             blanked.parsed = true;
         }
@@ -82,7 +99,7 @@ final class Content {
 
     /** YAML's aliases share nodes, so each is copied once. */
     private static JsonNode blank(JsonNode node, IdentityHashMap<JsonNode, JsonNode> copies) {
-        JsonNode known = node.isContainerNode() ? copies.get(node) : IntNode.valueOf(0);
+        JsonNode known = node.isContainerNode() ? copies.get(node) : IntNode.valueOf(Integer.parseInt(BLANK));
         if (known != null) {
             return known;
         }

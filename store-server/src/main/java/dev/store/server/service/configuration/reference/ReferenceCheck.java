@@ -41,7 +41,7 @@ public final class ReferenceCheck {
     /** Stands in a message for the name of an entry. */
     public static final String UNREADABLE = "an entry that you may not read";
 
-    private static final String UNRESOLVED = " cannot be resolved";
+    static final String UNRESOLVED = " cannot be resolved";
     private static final int MAX_WARNINGS = 20;
     private static final int MAX_REASON_CHARACTERS = 600;
 
@@ -78,13 +78,15 @@ public final class ReferenceCheck {
             List<Failure> after = next.getDeleted() ? List.of() : failures(stored.proposed(name, next), proposed::get);
             if (!after.isEmpty()) {
                 // Comparing would tell a caller who may only write what the stored version contains.
-                Set<String> before =
-                        failures(mayRead(name) ? version(name, false) : null, ReferenceCheck::asStored).stream()
-                                .map(Failure::reference)
-                                .collect(Collectors.toSet());
+                Content old = mayRead(name) ? version(name, false) : null;
+                Set<String> before = failures(old, ReferenceCheck::asStored).stream()
+                        .map(Failure::reference)
+                        .collect(Collectors.toSet());
+                // Even text that is meant for a shell makes an entry unreadable for the subscribers that resolve it.
+                boolean worked = old != null && before.isEmpty();
                 after.stream()
                         .filter(failure -> !before.contains(failure.reference()))
-                        .map(failure -> describe(name, name.toString(), failure, groups))
+                        .map(failure -> describe(name, name.toString(), failure, group -> worked || groups.contains(group)))
                         .max(Comparator.comparing(BrokenReference::certain))
                         .ifPresent(broken::add);
             }
@@ -99,37 +101,7 @@ public final class ReferenceCheck {
             }
         }
         groups.stream().sorted().forEach(group -> hiddenByLabel(group, proposed).ifPresent(broken::add));
-        broken.addAll(importsOfEmptyGroups(users, proposed, groups));
-        return broken;
-    }
-
-    /**
-     * The Spring starter fails on the import of a group without entries. If the group was empty before, that is only a warning,
-     * because the endpoint serves such an entry, and a later step may fill the group.
-     */
-    private List<BrokenReference> importsOfEmptyGroups(
-            Set<EntryName> users, Map<EntryName, ConfigEntry> proposed, Set<EntryName> filled) {
-        Map<EntryName, Boolean> empty = new HashMap<>();
-        Predicate<EntryName> isEmpty = group -> !filled.contains(group)
-                && permissions.allows(ConfigPermissions.permission(AccessAction.ACCESS_ACTION_READ, group))
-                && stored.firstEntry(group, name -> !proposed.containsKey(name)).isEmpty();
-        List<BrokenReference> broken = new ArrayList<>();
-        for (EntryName user : new TreeSet<>(Sets.union(users, proposed.keySet()))) {
-            references(user, proposed::get).stream()
-                    .filter(reference -> reference.kind() == Reference.Kind.IMPORT && reference.isPattern())
-                    .map(reference -> reference.target().wholeGroup())
-                    .filter(group -> empty.computeIfAbsent(group, isEmpty::test))
-                    .filter(group -> proposed.containsKey(user) || stored.hasEntries(group))
-                    .map(group -> new BrokenReference(
-                            user,
-                            mayRead(user)
-                                    ? user + UNRESOLVED + ": " + SpringNames.IMPORT
-                                            + ": a group without entries (expected: an entry in it, or the prefix optional:)"
-                                    : UNREADABLE + UNRESOLVED,
-                            stored.hasEntries(group)))
-                    .max(Comparator.comparing(BrokenReference::certain))
-                    .ifPresent(broken::add);
-        }
+        broken.addAll(new SpringBreakage(this, stored, permissions, proposed).find(users, groups));
         return broken;
     }
 
@@ -287,13 +259,19 @@ public final class ReferenceCheck {
         return Stream.of(false, true)
                 .filter(canary -> mayRead(name))
                 .flatMap(canary -> failures(version(name, canary), ReferenceCheck::asStored, canary).stream()
-                        .map(failure -> describe(name, subject(name, canary), failure, Set.of())))
+                        .map(failure -> describe(name, subject(name, canary), failure, group -> false)))
                 .max(Comparator.comparing(BrokenReference::certain));
     }
 
     /** Whether an entry resolves in a state; true if it does not exist there. */
     public boolean resolves(EntryName name, Function<EntryName, @Nullable ConfigEntry> proposed) {
         return failures(content(name, proposed), proposed, false).isEmpty();
+    }
+
+    /** Whether an entry exists in a state, and Spring is known to refuse it. */
+    boolean isRejectedBySpring(EntryName name, Function<EntryName, @Nullable ConfigEntry> proposed) {
+        Content content = content(name, proposed);
+        return content != null && Resolution.isRejectedBySpring(content, stored, permissions, proposed, ownDrafts);
     }
 
     /** The entries that an entry refers to in a state, transitively, including missing ones. */
@@ -368,10 +346,10 @@ public final class ReferenceCheck {
                 : Resolution.failures(content, stored, permissions, proposed, canaries, ownDrafts);
     }
 
-    private BrokenReference describe(EntryName name, String subject, Failure failure, Set<EntryName> proposedGroups) {
+    private BrokenReference describe(EntryName name, String subject, Failure failure, Predicate<EntryName> meantGroups) {
         EntryName group = failure.missingGroup();
         boolean meant =
-                group == null || proposedGroups.contains(group) || storedGroups.computeIfAbsent(group, stored::isKnown);
+                group == null || meantGroups.test(group) || storedGroups.computeIfAbsent(group, stored::isKnown);
         // The content of a rollback or a promotion does not come from the caller.
         return new BrokenReference(
                 name, mayRead(name) ? message(subject, failure) : subject + UNRESOLVED, meant && failure.certain());
@@ -394,7 +372,7 @@ public final class ReferenceCheck {
                         : reason);
     }
 
-    private boolean mayRead(EntryName name) {
+    boolean mayRead(EntryName name) {
         return permissions.allows(ConfigPermissions.readPermission(name));
     }
 }

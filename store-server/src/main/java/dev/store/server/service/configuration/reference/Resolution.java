@@ -35,8 +35,8 @@ final class Resolution {
     /** Bounds the recursion. The Config Server endpoint follows no more imports either. */
     private static final int MAX_IMPORTS = 100;
 
-    /** A shell's ${PATH/old} has the form of a placeholder. */
-    private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Z0-9_]+");
+    /** A shell's ${PATH/old} has the form of a placeholder. Groups from Nacos have names such as DEFAULT_GROUP. */
+    private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Z0-9_]+(?<!_GROUP)");
 
     /**
      * A reference that does not work.
@@ -76,7 +76,7 @@ final class Resolution {
             Function<EntryName, @Nullable ConfigEntry> proposed,
             boolean canaries,
             boolean ownDrafts) {
-        if (content.references().isEmpty()) {
+        if (content.references().isEmpty() && !content.mayGainImports()) {
             return List.of();
         }
         return new Resolution(stored, permissions, proposed, canaries, ownDrafts).failures(content);
@@ -95,7 +95,7 @@ final class Resolution {
             boolean ownDrafts) {
         try {
             return content.mayGainImports()
-                    ? ReferenceScanner.imports(
+                    ? SpringImports.resolved(
                             new Resolution(stored, permissions, proposed, canaries, ownDrafts).resolved(content))
                     : List.of();
         } catch (StoreException e) {
@@ -104,6 +104,20 @@ final class Resolution {
             }
             return List.of();
         }
+    }
+
+    /** Whether Spring refuses an entry with its placeholders resolved; false if they do not resolve, or the result is unknown. */
+    static boolean isRejectedBySpring(
+            Content content,
+            StoredContents stored,
+            PermissionSet permissions,
+            Function<EntryName, @Nullable ConfigEntry> proposed,
+            boolean ownDrafts) {
+        return new Resolution(stored, permissions, proposed, false, ownDrafts).isRejectedBySpring(content);
+    }
+
+    private boolean isRejectedBySpring(Content content) {
+        return !isHidden(content) && resolvedIfKnown(content).filter(SpringImports::isRejected).isPresent();
     }
 
     private List<Failure> failures(Content content) {
@@ -115,8 +129,7 @@ final class Resolution {
                     : null;
             if (reason != null) {
                 String group = content.name().group();
-                boolean certain = group.equals(SpringNames.DEFAULT_GROUP)
-                        || SpringNames.DEFAULT_LABELS.contains(group)
+                boolean certain = SpringNames.isDefaultGroup(group)
                         || !group.equals(reference.target().group());
                 // A name that the entry does not spell out may come from a secret.
                 String shown = content.references().contains(reference)
@@ -139,9 +152,8 @@ final class Resolution {
     /** The written references, and the imports that result from placeholders of Store and of Spring. */
     private Set<Reference> imports(Content content) {
         Set<Reference> all = new LinkedHashSet<>(content.references());
-        if (content.mayGainImports()
-                || all.stream().anyMatch(reference -> reference.target().name().equals(Reference.ANY))) {
-            resolvedIfKnown(content).map(ReferenceScanner::computedImports).ifPresent(all::addAll);
+        if (content.mayGainImports()) {
+            resolvedIfKnown(content).map(SpringImports::resolved).ifPresent(all::addAll);
         }
         return all;
     }
@@ -156,6 +168,9 @@ final class Resolution {
     }
 
     private Content resolved(Content content) {
+        if (!content.entry().getContent().toStringUtf8().contains("${")) {
+            return content;
+        }
         ConfigEntry entry = content.entry();
         String text = resolve(
                 content.name(), ConfigTypes.of(entry), entry.getContent().toStringUtf8());
@@ -239,10 +254,7 @@ final class Resolution {
         if (type == ConfigType.CONFIG_TYPE_TEXT || type == ConfigType.CONFIG_TYPE_XML) {
             return subject + " (expected: an entry of type yaml, properties, json, toml, ini or dotenv)";
         }
-        if (!isHidden(target)
-                && resolvedIfKnown(target)
-                        .filter(ReferenceScanner::isRejectedBySpring)
-                        .isPresent()) {
+        if (isRejectedBySpring(target)) {
             return subject + " (expected: an entry that Spring can read, without " + SpringNames.PROFILES + ")";
         }
         return imported.size() > MAX_IMPORTS || failures(target).isEmpty()

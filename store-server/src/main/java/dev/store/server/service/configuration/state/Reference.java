@@ -17,6 +17,8 @@ public record Reference(EntryName target, Kind kind) {
         /** A Spring import that fails without its target. */
         IMPORT,
         OPTIONAL_IMPORT,
+        /** A required import whose name depends on a property from elsewhere, so that it may need any target that exists. */
+        POSSIBLE_IMPORT,
         /** A Spring import whose group depends on a placeholder, so that it can reach any entry. */
         COMPUTED_IMPORT,
         /** Only in the index: marks an entry whose imports depend on other entries, so that each read must resolve it. */
@@ -28,7 +30,7 @@ public record Reference(EntryName target, Kind kind) {
     }
 
     public boolean isImport() {
-        return kind == Kind.IMPORT || kind == Kind.OPTIONAL_IMPORT;
+        return kind == Kind.IMPORT || kind == Kind.OPTIONAL_IMPORT || kind == Kind.POSSIBLE_IMPORT;
     }
 
     /** Whether the reference reaches an entry of the same namespace. */

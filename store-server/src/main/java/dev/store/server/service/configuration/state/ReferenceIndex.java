@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReferenceIndex {
     private static final long NODE_BYTES = 150;
     private static final long REFERENCE_BYTES = 400;
-    private static final String IMPORT = "import";
+    private static final String SPRING = "spr";
 
     /**
      * An entry that may have references.
@@ -176,24 +176,19 @@ public final class ReferenceIndex {
                         || mayRefer(version.entry().getContent()));
     }
 
-    /** Whether content has a dollar sign, the word "import", or a numeric escape, which can stand for either. */
+    /**
+     * False only for content that no parser can turn into a reference. A placeholder needs a dollar sign, and the name of each of
+     * Spring's directives starts with "spr", in either case. Only an escape or a YAML tag can produce these from other characters.
+     */
     public static boolean mayRefer(ByteString content) {
         int matched = 0;
-        int previous = 0;
         for (ByteString.ByteIterator bytes = content.iterator(); bytes.hasNext(); ) {
             int next = bytes.nextByte();
             int lower = next | 0x20;
-            if (next == '$' || (previous == '\\' && (lower == 'u' || lower == 'x'))) {
+            matched = lower == SPRING.charAt(matched) ? matched + 1 : lower == SPRING.charAt(0) ? 1 : 0;
+            if (next == '$' || next == '\\' || next == '!' || matched == SPRING.length()) {
                 return true;
             }
-            // Spring ignores dashes and underscores in the name of a property.
-            if (next != '-' && next != '_') {
-                matched = lower == IMPORT.charAt(matched) ? matched + 1 : lower == 'i' ? 1 : 0;
-            }
-            if (matched == IMPORT.length()) {
-                return true;
-            }
-            previous = next;
         }
         return false;
     }

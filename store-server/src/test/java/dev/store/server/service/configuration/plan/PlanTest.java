@@ -351,4 +351,46 @@ class PlanTest extends OneNode {
         assertThat(plan.steps()).hasSize(2);
         assertThat(plan.steps().get(0).getDraftsList()).extracting(draft -> draft.getKey().getGroup()).contains("a", "z");
     }
+
+    @Test
+    void aPlanKeepsEveryEntryThatAPlaceholderOfAnImportCanName() {
+        Map<String, String> kept = Map.of(
+                "spring/shop.yml", "spring.config.import: 'store:o/${region:eu}.yml'",
+                "spring/web.yml", "spring.config.import: '${location:store:p/a.yml}'");
+        Map<String, String> all = with(kept, Map.of("o/eu.yml", "a: 1", "o/us.yml", "a: 1", "p/a.yml", "a: 1"));
+        assertThat(apply(with(all, Map.of("o/notes.txt", "1", "p/b.yml", "a: 1"))).summary().getWarningsList()).isEmpty();
+
+        for (String needed : List.of("o/eu.yml", "o/us.yml", "p/a.yml")) {
+            Map<String, String> rest = new HashMap<>(all);
+            rest.remove(needed);
+            assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(rest))).hasMessageContaining(needed);
+        }
+        assertThat(apply(all).summary().getWarningsList()).isEmpty();
+    }
+
+    @Test
+    void aPlanKeepsTheEntriesLoadableThatSpringFindsByApplicationOrProfile() {
+        Map<String, String> good = Map.of(
+                "spring/shop.yml", "spring.config.import: 'store:o/,extra.yml'",
+                "spring/extra.yml", "a: 1",
+                "o/shop.yml", "a: 1");
+        apply(good);
+
+        for (String entry : List.of("o/shop.yml", "o/application.yml", "spring/extra-prod.yml", "spring/shop.yml")) {
+            assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(with(good, Map.of(entry, "spring.profiles: x")))))
+                    .hasMessageContaining(entry + " cannot be loaded by Spring");
+        }
+        assertThat(plan(with(good, Map.of("spring/new.yml", "spring.profiles: x", "p/a.yml", "spring.profiles: x"))).summary().getWarningsList())
+                .singleElement()
+                .asString()
+                .startsWith("spring/new.yml cannot be loaded");
+    }
+
+    @Test
+    void anUpperCaseGroupExcusesNeitherAWorkingEntryNorAGroupOfNacos() {
+        apply(Map.of("o/a", "x: 1"));
+
+        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(Map.of("o/a", "x: ${DB/password}")));
+        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(Map.of("o/new", "x: ${DEFAULT_GROUP/password}")));
+    }
 }

@@ -316,4 +316,12 @@ class BrokenReferencesTest extends ReferringNode {
         assertThat(report.getIncomplete()).isFalse();
         assertThat(subjects(own(report.getBrokenList()))).containsExactly("pay/tls");
     }
+
+    @Test
+    void aHiddenSecretInAnImportLeadsToNoInventedTarget() {
+        publish("root", yaml("o/x.yml", "a: 1"), yaml(DB, "location: store:o/x.yml").setSecret(true));
+
+        assertThat(publish("carol", yaml("spring/shop.yml", "spring.config.import: \"${vault/db:location}\""))).isEmpty();
+        assertThat(references("carol", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("vault", "*");
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewRule;
@@ -183,5 +184,20 @@ class ReviewedReferencesTest extends ReferringNode {
                         .build())
                 .getRulesList();
         assertThat(rules).singleElement().matches(ReviewRule::getWithReferences);
+    }
+
+    @Test
+    void aRuleCoversAnImportHoweverItIsSpelled() {
+        publish(
+                "carol",
+                typed("spring/a.properties", ConfigType.CONFIG_TYPE_PROPERTIES, "sp\\\n ring.config.im\\\n  port=optional:store:o/a.yml"),
+                yaml("spring/b.yml", "spring.config.import: '$${a/b:optional:store:o/b.yml}'"),
+                yaml("spring/c.yml", "spring.config.im port: optional:store:o/c.yml"),
+                yaml("spring/d.yml", "{rest: 'ional:store:o/d.yml', spring.config.import: 'opt${rest}'}"),
+                yaml("spring/e.yml", "{x: 'a,optional:store:o/e.yml', spring.config.import: 'optional:file:${x}'}"));
+        require("spring");
+
+        assertCovered("o/a.yml", "o/b.yml", "o/c.yml", "o/d.yml", "o/e.yml");
+        assertFree("o/f.yml");
     }
 }

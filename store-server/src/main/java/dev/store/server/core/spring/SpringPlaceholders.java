@@ -1,14 +1,18 @@
-package dev.store.server.compat.spring;
+package dev.store.server.core.spring;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces Spring's placeholders, {@code ${name}} and {@code ${name:default}}, as the Config Server does. Not thread-safe. */
-final class SpringPlaceholders {
-    static final int MAX_DEPTH = 64;
+public final class SpringPlaceholders {
+    /** The limit for the placeholders in imports and conditions. */
+    public static final int MAX_DIRECTIVE_CHARACTERS = 100_000;
+
+    private static final int MAX_DEPTH = 64;
 
     private static final String START = "${";
     private static final Pattern ESCAPED = Pattern.compile("\\\\{1,2}\\$\\{");
@@ -18,7 +22,8 @@ final class SpringPlaceholders {
 
     private final Function<String, @Nullable String> properties;
     private final long maxCharacters;
-    private final ResponseBudget budget;
+    private final LongConsumer budget;
+    private final Function<String, RuntimeException> error;
     private final Set<String> inProgress = new LinkedHashSet<>();
     private long characters;
 
@@ -36,20 +41,23 @@ final class SpringPlaceholders {
      * Creates a resolver.
      *
      * @param maxCharacters limits the characters that all calls together may scan and produce
+     * @param budget receives the bytes that are allocated, and may throw
+     * @param error creates the exception for a text that cannot be resolved
      */
-    SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters, ResponseBudget budget) {
+    public SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters, LongConsumer budget, Function<String, RuntimeException> error) {
+        this.error = error;
         this.properties = properties;
         this.maxCharacters = maxCharacters;
         this.budget = budget;
     }
 
     /** Resolves a plain file, a value of the {@code .properties} response or a directive. */
-    String resolve(String text) {
+    public String resolve(String text) {
         return masked(text, Unknown.KEEP);
     }
 
     /** Resolves a value of the {@code .yml} or {@code .json} response. */
-    String resolveTreeValue(String text) {
+    public String resolveTreeValue(String text) {
         return text.indexOf('}') < 0 ? text : masked(text, Unknown.KEEP_AT_TOP_LEVEL);
     }
 
@@ -63,7 +71,7 @@ final class SpringPlaceholders {
 
     private String replace(String text, Unknown unknown, int depth) {
         if (depth > MAX_DEPTH) {
-            throw SpringErrors.badRequest("placeholders are nested more than " + MAX_DEPTH + " levels deep");
+            throw error.apply("placeholders are nested more than " + MAX_DEPTH + " levels deep");
         }
         StringBuilder result = new StringBuilder();
         int done = 0;
@@ -113,7 +121,7 @@ final class SpringPlaceholders {
             return replace(placeholder.substring(colon + 1), unknown, depth);
         }
         if (unknown == Unknown.FAIL) {
-            throw SpringErrors.badRequest("the placeholder ${" + name + "} in " + String.join(" -> ", inProgress)
+            throw error.apply("the placeholder ${" + name + "} in " + String.join(" -> ", inProgress)
                     + " has no value; define it, give it a default, or add ?resolvePlaceholders=false");
         }
         return START + name + "}";
@@ -137,7 +145,7 @@ final class SpringPlaceholders {
             return null;
         }
         if (!inProgress.add(name)) {
-            throw SpringErrors.badRequest("the placeholder ${" + name + "} leads back to itself: "
+            throw error.apply("the placeholder ${" + name + "} leads back to itself: "
                     + String.join(" -> ", inProgress) + " -> " + name + "; remove the cycle");
         }
         String resolved = replace(value, unknown == Unknown.KEEP ? Unknown.KEEP : Unknown.FAIL, depth);
@@ -148,10 +156,10 @@ final class SpringPlaceholders {
     private void charge(int length) {
         characters += length + 1;
         if (characters > maxCharacters) {
-            throw SpringErrors.badRequest(
+            throw error.apply(
                     "placeholders expand to more than " + maxCharacters + " characters; use fewer or shorter values");
         }
         // The result is copied while it grows, and again when it is complete.
-        budget.charge(6L * length);
+        budget.accept(6L * length);
     }
 }
