@@ -144,7 +144,7 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getAbortGrayMethod(),
                         ConfigPermissions.END_GRAY,
-                        direct(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
+                        warned(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
     }
 
     /** The handler of a write that is made at once, without a change request. */

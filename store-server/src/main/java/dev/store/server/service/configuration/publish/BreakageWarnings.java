@@ -17,6 +17,7 @@ import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.ReferenceIndex;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -72,14 +73,13 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
         });
     }
 
-    /** The versions that a command gives to subscribers which did not get them before. */
+    /** The versions that a command gives to subscribers which did not get them before, and the canary versions that it aborts. */
     private Map<EntryName, ConfigVersionRecord> released(RecordCommand command) {
         Map<EntryName, ConfigVersionRecord> versions = new HashMap<>();
         for (TxnOp operation : command.build().getTxn().getThenList()) {
             if (ApprovalCheck.putsVersion(operation)) {
                 ConfigVersionRecord version = ApprovalCheck.version(operation.getPut());
-                int steps = version.getCanaryStepsCount();
-                if (steps == 0 || version.getCanarySteps(steps - 1).getAction() == Action.ACTION_PROMOTED) {
+                if (version.getCanaryStepsCount() == 0 || endsWith(version, Action.ACTION_PROMOTED) || endsWith(version, Action.ACTION_ABORTED)) {
                     versions.put(
                             EntryName.of(caller.namespace(), operation.getPut().getKey()), version);
                 }
@@ -90,11 +90,25 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
 
     private List<String> check(Map<EntryName, ConfigVersionRecord> versions, KeyspaceView view) {
         Map<EntryName, ConfigEntry> proposed = new HashMap<>();
-        versions.forEach((name, version) -> proposed.put(name, entry(name, version)));
+        versions.forEach((name, version) -> proposed.put(name, endsWith(version, Action.ACTION_ABORTED) ? stable(name, view) : entry(name, version)));
         ReferenceCheck check = context.references().check(caller, view);
         boolean own =
-                versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH);
+                versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH && !endsWith(version, Action.ACTION_ABORTED));
         return (own ? check.ofOwnDrafts() : check).warnings(proposed);
+    }
+
+    private static boolean endsWith(ConfigVersionRecord version, Action action) {
+        int steps = version.getCanaryStepsCount();
+        return steps > 0 && version.getCanarySteps(steps - 1).getAction() == action;
+    }
+
+    /** The version to which an abort returns the selected instances. */
+    private ConfigEntry stable(EntryName name, KeyspaceView view) {
+        ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+        return stored.find(name)
+                .filter(head -> !head.getDeleted() && head.getNewestVersion() != 0)
+                .map(head -> context.secrets().open(stored, name, stored.version(name, head.getNewestVersion())))
+                .orElseGet(() -> ConfigEntry.newBuilder().setDeleted(true).build());
     }
 
     private static boolean mayRefer(ConfigVersionRecord version) {

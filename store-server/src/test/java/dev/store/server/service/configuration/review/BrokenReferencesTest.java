@@ -324,4 +324,14 @@ class BrokenReferencesTest extends ReferringNode {
         assertThat(publish("carol", yaml("spring/shop.yml", "spring.config.import: \"${vault/db:location}\""))).isEmpty();
         assertThat(references("carol", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("vault", "*");
     }
+
+    @Test
+    void anAbortNamesTheCanaryThatNeedsIt() {
+        publish("root", yaml(DB, "user: a"), yaml("pay/app", "t: 1"), yaml("web/app", "u: ${vault/db:user}"));
+        startCanary(yaml(DB, "{user: a, token: b}"));
+        startCanary(yaml("pay/app", USES_TOKEN));
+
+        assertThat(subjects(config("root").abortGray(ConfigEndGrayRequest.newBuilder().setNamespace(namespace).setKey(key(DB)).build()).getWarningsList()))
+                .containsExactly("the canary version of pay/app");
+    }
 }
