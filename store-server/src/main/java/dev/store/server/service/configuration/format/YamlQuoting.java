@@ -24,6 +24,9 @@ final class YamlQuoting implements Quoting {
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .build();
 
+    /** Parsers of YAML 1.1 refuse it as an unquoted value. */
+    private static final String MERGE_KEY = "<<";
+
     /** A scalar that contains placeholders. The start offset is inclusive and the end offset is exclusive. */
     private record Scalar(int start, int end, ScalarStyle style) {}
 
@@ -109,6 +112,7 @@ final class YamlQuoting implements Quoting {
         }
         // A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1.
         boolean unquoted = isPlain(text)
+                && !text.equals(MERGE_KEY)
                 && SpringCompatibilityCheck.isUnambiguous(text)
                 && (!value.secretString() || (YamlScalars.keepsText(text) && SpringCompatibilityCheck.keepsText(text)));
         return unquoted ? text : '"' + Quoting.escaped(text) + '"';

@@ -296,6 +296,13 @@ class PlanTest extends OneNode {
                 .isEmpty();
     }
 
+    @Test
+    void theMergeKeyOfYamlIsInsertedAsAString() {
+        apply(Map.of("v/s", "k: '<<'", "spring/a.yml", "k: ${v/s:k}"));
+
+        assertThat(resolved("spring/a.yml")).isEqualTo("k: \"<<\"");
+    }
+
     private static Map<String, String> with(Map<String, String> some, Map<String, String> others) {
         Map<String, String> all = new HashMap<>(some);
         all.putAll(others);
