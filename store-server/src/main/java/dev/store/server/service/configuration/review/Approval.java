@@ -42,7 +42,8 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
             Map<ByteString, Long> baseRows,
             RequestedWrite requested,
             Change<?> write,
-            List<String> broken) {}
+            List<String> broken,
+            List<String> unseen) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
         this.context = context;
@@ -67,12 +68,13 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         StoredRequest request = context.reviewers().find(view, caller, decision.getId());
         context.reviewers().requireApprovable(view, caller, request);
         RequestedWrite requested = context.contents().read(view, request);
+        ReferenceWarnings references = new ReferenceWarnings(context.config(), caller, view);
         // A step of a plan checks its references by itself.
         List<String> broken = requested.change().hasApply()
                 ? List.of()
-                : new ReferenceWarnings(context.config(), caller, view).brokenByApproval(requested);
+                : references.brokenByApproval(requested);
         return new Attempt(
-                request, request.baseRows(view), requested, requested.prepare(context.writes(), caller, true), broken);
+                request, request.baseRows(view), requested, requested.prepare(context.writes(), caller, true), broken, references.unseenChanges(requested, request.row().modRevision()));
     }
 
     @Override
@@ -102,6 +104,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         if (made != null) {
             response.addAllWarnings(
                     made.requested().change().hasApply() ? made.write().warnings() : made.broken());
+            response.addAllWarnings(made.unseen());
             audit(made.requested(), result.getRevision());
             // The write logs the protection that it has removed.
             made.write().response(ofWrite.build());

@@ -5,25 +5,37 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ReviewRule;
 import dev.store.raft.Caller;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.service.configuration.publish.ApprovalRules;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ReferenceAudit;
 import dev.store.server.service.configuration.reference.BrokenReference;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
+import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.Reference;
+import dev.store.server.service.configuration.state.StoredHead;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The warnings about references that a change request or a new rule gets. They hold for one caller and one read. */
 final class ReferenceWarnings {
     private static final int MAX_LISTED = 16;
+
+    /** An entry that a reviewed one reaches. The references of a secret are a part of its content. */
+    private record Use(EntryName root, EntryName entry, boolean behindSecret) {}
 
     private final ConfigContext context;
     private final Caller caller;
@@ -35,8 +47,12 @@ final class ReferenceWarnings {
         this.view = view;
     }
 
-    /** The entries that a write would break now, and its references to entries that one writer can change alone. */
-    List<String> about(RequestedWrite write) {
+    /**
+     * The entries that a write would break now, and its references to entries that one writer can change alone.
+     *
+     * @param submitted the revision of the request
+     */
+    List<String> about(RequestedWrite write, long submitted) {
         Map<EntryName, ConfigEntry> proposed = proposed(write);
         ReferenceCheck check = context.references().check(caller, view);
         ApprovalRules rules = context.approvalRules(view, caller.namespace());
@@ -49,9 +65,63 @@ final class ReferenceWarnings {
                         .forEach(reference -> unreviewed.add(unreviewed(rules, name, next.getSecret(), reference)));
             }
         });
-        return Stream.concat(
-                        check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_LISTED))
+        return Stream.of(check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_LISTED), unseenChanges(write, submitted).stream())
+                .flatMap(Function.identity())
                 .toList();
+    }
+
+    /**
+     * The entries that a write brings under a rule, and that do not simply have the newest version of the time of the submission.
+     * An approval releases their unreviewed content to the reviewed group.
+     */
+    List<String> unseenChanges(RequestedWrite write, long submitted) {
+        Map<EntryName, ConfigEntry> proposed = proposed(write);
+        ReferenceCheck check = context.references().check(caller, view);
+        ApprovalRules rules = context.approvalRules(view, caller.namespace());
+        Set<String> warnings = new LinkedHashSet<>();
+        Set<Reference> seen = new HashSet<>();
+        Deque<Use> open = new ArrayDeque<>();
+        proposed.forEach((name, next) -> {
+            if (rules.covers(name)) {
+                open.add(new Use(name, name, next.getSecret()));
+            }
+        });
+        while (!open.isEmpty() && warnings.size() < MAX_LISTED) {
+            Use use = open.remove();
+            List<StoredHead> targets = check.references(use.entry, proposed::get).stream()
+                    .filter(reference -> rules.follows(use.root, reference) && seen.add(reference))
+                    .flatMap(reference -> targets(reference).stream())
+                    .filter(target -> !rules.covers(target.name()))
+                    .toList();
+            for (StoredHead target : targets) {
+                String shown = use.behindSecret ? "an entry" : target.name().toString();
+                unseenChange(target, submitted).ifPresent(change -> warnings.add(use.root + " starts to use " + shown + ", which " + change + " without approval"));
+                open.add(new Use(use.root, target.name(), use.behindSecret || target.record().getSecret()));
+            }
+        }
+        return warnings.stream().limit(MAX_LISTED).toList();
+    }
+
+    /** The live targets that the caller may read. */
+    private List<StoredHead> targets(Reference reference) {
+        ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+        EntryName target = reference.target();
+        List<StoredHead> heads = new ArrayList<>();
+        if (reference.isPattern()) {
+            String group = target.group().equals(Reference.ANY) ? "" : target.group();
+            stored.entries(target.namespace(), group, null, false, heads::add);
+        } else {
+            stored.head(target).ifPresent(heads::add);
+        }
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        return heads.stream().filter(head -> head.isLive() && reference.matches(head.name()) && permissions.allows(ConfigPermissions.readPermission(head.name()))).toList();
+    }
+
+    private static Optional<String> unseenChange(StoredHead target, long submitted) {
+        if (target.record().getGrayVersion() != 0) {
+            return Optional.of("has a canary release that was started");
+        }
+        return target.revision() > submitted ? Optional.of("was changed after the submission") : Optional.empty();
     }
 
     /** The entries that the write breaks if it is approved now, also through references that the approver may not see. */

@@ -203,7 +203,7 @@ public final class ReviewService implements BindableService {
                 RequestedWrite write = context.contents().read(view, stored);
                 // An older member has stored its warnings about references with the request.
                 new ReferenceWarnings(context.config(), caller, view)
-                        .about(write).stream()
+                        .about(write, stored.row().modRevision()).stream()
                                 .filter(warning ->
                                         !stored.record().getWarningsList().contains(warning))
                                 .forEach(response::addWarnings);

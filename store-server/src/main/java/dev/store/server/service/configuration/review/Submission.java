@@ -107,7 +107,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                 .addAllWarnings(trial.warnings().stream()
                         .filter(Secrets::isAboutSecrecy)
                         .toList());
-        references = new ReferenceWarnings(context.config(), caller, view).about(write);
+        references = new ReferenceWarnings(context.config(), caller, view).about(write, view.revision());
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
                 .forEach(old -> command.delete(StoredRequest.key(old.id())));

@@ -1,10 +1,12 @@
 package dev.store.server.service.configuration.review;
 
 import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.configuration.ConfigCalls.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewListRulesRequest;
@@ -199,5 +201,20 @@ class ReviewedReferencesTest extends ReferringNode {
 
         assertCovered("o/a.yml", "o/b.yml", "o/c.yml", "o/d.yml", "o/e.yml");
         assertFree("o/f.yml");
+    }
+
+    @Test
+    void theApproverIsToldOfACanaryAndOfALaterChangeOfANewTarget() {
+        publish("carol", yaml("v/a", "a: ${v/deep:a}"), yaml("v/deep", "a: 1"), yaml("v/b", "b: 1"), yaml("v/c", "c: 1"));
+        requireWithReferences("pay");
+        config("carol").startGray(ConfigStartGrayRequest.newBuilder().setNamespace(namespace).setDraft(yaml("v/deep", "a: 999")).setRule(HALF).build());
+        long id = submit("alice", ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "x: ${v/a:a} ${v/b:b} ${v/c:c}"))));
+        publish("carol", yaml("v/b", "b: 999"));
+        List<String> expected = List.of(
+                "pay/app starts to use v/b, which was changed after the submission without approval",
+                "pay/app starts to use v/deep, which has a canary release that was started without approval");
+
+        assertThat(show("bob", id).getWarningsList()).containsAll(expected);
+        assertThat(review("bob").approve(decision(id)).getWarningsList()).isEqualTo(expected);
     }
 }
