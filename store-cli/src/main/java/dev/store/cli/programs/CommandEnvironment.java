@@ -217,7 +217,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             if (outcome == null) {
                 return true;
             }
-            if (outcome.equals(StartCheck.WITHDRAWN)) {
+            if (outcome.text().equals(StartCheck.WITHDRAWN)) {
                 log.accept(outcome.and("it runs with the old values again").text());
                 resume(Objects.requireNonNull(running));
                 return false;

@@ -165,28 +165,15 @@ final class EntryFeed extends Feed {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /**
-     * Whether the snapshot holds a new canary version with a recorded rejection; false if that is unknown. A release that aborts
-     * after several rejections has not failed before it has them all.
-     */
+    /** Whether the snapshot holds or uses a new canary version that has failed; false if that is unknown. */
     boolean isFailedCanary(Snapshot snapshot) {
-        if (isRunning(snapshot)
-                || snapshot.version(name).filter(ConfigVersion::gray).isEmpty()) {
+        ConfigVersion version = snapshot.version(name).orElse(null);
+        if (version == null || isRunning(snapshot)) {
             return false;
         }
-        Calls calls = inputs.client().calls();
-        ConfigListGraysRequest request = ConfigListGraysRequest.newBuilder()
-                .setNamespace(calls.namespace())
-                .setGroup(key().getGroup())
-                .build();
-        long number = delivery(snapshot).number();
-        return calls.repeatable(ConfigGrpc.getListGraysMethod(), request, ConfigListGraysResponse::getHeader)
-                .thenApply(response -> response.getGraysList().stream()
-                        .anyMatch(gray -> gray.getKey().equals(key())
-                                && gray.getVersion() == number
-                                && gray.getRejectedByCount() >= Math.max(1, gray.getAutoAbort())))
-                .exceptionally(unknown -> false)
-                .join();
+        FailedCanaries failed = new FailedCanaries(inputs.client().calls(), inputs.instance());
+        return (version.gray() && failed.includes(key(), version.number()))
+                || (version.usesGray() && !version.resolution().equals(running.resolution()) && failed.areUsedBy(key()));
     }
 
     /** Whether an abort or a rollback has replaced the new content of a snapshot. An ordinary publication waits for its turn. */

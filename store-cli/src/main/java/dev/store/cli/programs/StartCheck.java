@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 record StartCheck(Duration minUptime, @Nullable String script, Duration timeout) {
     static final StartCheck NONE = new StartCheck(Duration.ZERO, null, Duration.ZERO);
 
-    /** The result if the values were withdrawn before the command was ready. It says nothing about them. */
-    static final Rejection WITHDRAWN = new Rejection("the new values were withdrawn before the command was ready", "");
+    /** The text of the rejection if the values were withdrawn before the command was ready. It says nothing about them. */
+    static final String WITHDRAWN = "the new values were withdrawn before the command was ready";
 
     private static final long PAUSE_MILLIS = 500;
 
@@ -40,7 +40,7 @@ record StartCheck(Duration minUptime, @Nullable String script, Duration timeout)
                 return exited(process, "before it was ready");
             }
             if (withdrawn.getAsBoolean()) {
-                return Optional.of(WITHDRAWN);
+                return Optional.of(new Rejection(WITHDRAWN, ""));
             }
             if (System.nanoTime() - start >= timeout.toNanos()) {
                 return Optional.of(

@@ -93,7 +93,26 @@ class ExecCanariesIT {
         assertThat(store.succeed("config gray promote app/a.env")).contains("was rejected by i-1", "promoted");
     }
 
+    @Test
+    void theNextInstanceDoesNotTryTheRejectedCanaryOfAUsedEntry() {
+        store.succeed("config publish vault/mode good");
+        store.succeed("config publish app/a.env MODE=${vault/mode}");
+        String options = "--ready,test $MODE = good,--ready-timeout,3s,--restart-lock,r";
+        exec("i-1", options);
+        exec("i-2", options);
+        awaitLog("good good");
+
+        store.succeed("config gray start vault/mode bad --percent 100");
+
+        Await.until(WAIT, "the second rejection", () -> store.run("config receipts vault/mode -o json").output().contains("has been rejected already"));
+        awaitLog("good good bad good");
+    }
+
     private Process exec(String options) {
+        return exec("i-1", options);
+    }
+
+    private Process exec(String instance, String options) {
         Map<String, String> environment = Map.of(
                 "STORE_CONFIG",
                 directory + "/contexts.yaml",
@@ -101,7 +120,7 @@ class ExecCanariesIT {
                 cluster.endpoints(),
                 "STORE_NAMESPACE",
                 namespace);
-        String line = "exec,--as,i-1,--entry,app/a.env,--restart,--min-uptime,0s," + options
+        String line = "exec,--as," + instance + ",--entry,app/a.env,--restart,--min-uptime,0s," + options
                 + ",--,sh,-c,echo $MODE >>log; until [ -e crash ]; do sleep 0.1; done; exit 9";
         Process process = new StoreCommand(Distribution.find(), directory, environment)
                 .start(directory.resolve("exec.out").toFile(), line.split(",", -1));
