@@ -59,7 +59,7 @@ final class LocalCluster {
                     absent.add(node);
                 }
             }
-            if (absent.isEmpty()) {
+            if (absent.isEmpty() && !awaitsAccessControl()) {
                 throw new LocalFailure(
                         "ALREADY_RUNS",
                         "the cluster in " + layout.directory() + " is already running",
@@ -78,7 +78,7 @@ final class LocalCluster {
             for (LocalNode node : absent) {
                 started.add(start(node, progress));
             }
-            awaitLeader(started, timeoutMillis, progress);
+            awaitLeader(absent.isEmpty() ? layout.nodes().stream().map(this::process).toList() : started, timeoutMillis, progress);
             if (layout.secure()) {
                 progress.status("enabling access control");
                 new LocalSecurity(layout.directory()).enforce(layout);
@@ -86,6 +86,15 @@ final class LocalCluster {
         } catch (FileSystemException e) {
             throw ClusterDirectory.unusable(layout.directory(), e);
         }
+    }
+
+    /** Whether the first start of a secured cluster has not finished. */
+    private boolean awaitsAccessControl() {
+        return layout.secure() && !Files.exists(new LocalSecurity(layout.directory()).token());
+    }
+
+    private String securityHint() {
+        return awaitsAccessControl() ? " Access control is not enforced yet; run `store cluster start` again to finish." : "";
     }
 
     private NodeProcess start(LocalNode node, Progress progress) throws IOException {
@@ -123,7 +132,7 @@ final class LocalCluster {
                         "NOT_READY",
                         "the cluster has no leader after " + millis / 1000 + " s: " + summary,
                         "The nodes keep trying. Their logs are in " + layout.directory()
-                                + "/node*/store.log; `store cluster stop` stops them.",
+                                + "/node*/store.log; `store cluster stop` stops them." + securityHint(),
                         ExitCode.UNAVAILABLE);
             }
             progress.status(millis / 1000 + " s: " + summary);
@@ -131,14 +140,14 @@ final class LocalCluster {
         }
     }
 
-    private static LocalFailure exitedDuringStartup(NodeProcess process) {
+    private LocalFailure exitedDuringStartup(NodeProcess process) {
         LocalNode node = process.node();
         return new LocalFailure(
                 "NODE_ENDED",
                 node.name() + " exited during startup. Last lines of its log " + node.log() + ":" + process.logTail(),
                 process.exitCode()
                                 .map(code -> "Its exit code was " + code + ". ")
-                                .orElse("") + "The other nodes are still running; `store cluster stop` stops them.",
+                                .orElse("") + "The other nodes are still running; `store cluster stop` stops them." + securityHint(),
                 ExitCode.FAILED);
     }
 

@@ -46,6 +46,9 @@ class SecureClusterIT {
                         "PATH",
                         System.getenv("PATH")));
         port = StoreCommand.freeBasePort();
+        // The second start finishes what the first one had no time for.
+        assertThat(assertExitCode(3, "bin/store cluster start --secure --wait 1ms --base-port " + port))
+                .contains("Access control is not enforced yet");
         assertExitCode(0, "bin/store cluster start --secure --wait 3m --base-port " + port);
     }
 
