@@ -3,6 +3,7 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
+import dev.store.cli.layouts.ExportRules;
 import dev.store.cli.layouts.FileTree;
 import dev.store.cli.layouts.SpringRepository;
 import dev.store.cli.layouts.WorkingTree;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -87,6 +89,7 @@ final class ConfigApply extends PlanCommand {
     private final Map<String, Predicate<ConfigPlanItem>> emptyDirectories = new TreeMap<>();
 
     private Map<String, String> ignoredSchemas = Map.of();
+    private @Nullable ExportRules exportRules;
 
     ConfigApply(Context context) {
         super(context);
@@ -120,6 +123,13 @@ final class ConfigApply extends PlanCommand {
                     .toList();
             empty.forEach(path -> emptyDirectories.put(path, mayHold(tree, path, spring)));
             ignoredSchemas = reader.ignoredSchemas();
+            ManifestDeclarations.requireNoSecretsAbove(Path.of(directory), tree::isPlain);
+            tree.unusable().forEach((path, reason) -> {
+                if (spring || maySelect(tree, path) || DirectoryReader.METADATA.contains(path)) {
+                    throw FileTree.invalid(path, reason);
+                }
+            });
+            exportRules = tree.exportRules();
             Set<String> absent = tree.missing();
             requireMetadata(absent);
             missing = absent.stream()
@@ -202,7 +212,31 @@ final class ConfigApply extends PlanCommand {
                         file, "was skipped, so --prune would delete its schema (expected: a file that git tracks)");
             }
         });
+        checkExportRules(plan);
         checkLayout(source, plan);
+    }
+
+    private void checkExportRules(ChangePlan plan) {
+        if (exportRules == null) {
+            return;
+        }
+        List<String> paths = plan.changes()
+                .filter(item -> item.getAction() == ConfigPlanItem.Action.ACTION_DELETE)
+                .flatMap(ConfigApply::usualPaths)
+                .toList();
+        exportRules.firstOmitted(paths).ifPresent(path -> {
+            throw FileTree.invalid(path, "has the attribute export-ignore, so --prune could delete an entry that the commit has (expected: a checkout)");
+        });
+    }
+
+    private static Stream<String> usualPaths(ConfigPlanItem item) {
+        String group = item.getKey().getGroup();
+        String name = item.getKey().getName();
+        String path = name.isEmpty() ? group : group + "/" + name;
+        if (item.getSchema()) {
+            return Stream.of(FileTree.SCHEMAS + "/" + path + ".json");
+        }
+        return group.equals(SpringRepository.GROUP) ? Stream.of(path, name) : Stream.of(path);
     }
 
     /** A wrong guess of the layout gives every file another name, and so makes every entry look deleted. */

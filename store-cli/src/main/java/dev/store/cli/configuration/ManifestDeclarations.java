@@ -11,9 +11,13 @@ import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.layouts.FileTree;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * What a directory's {@code manifest.json} states for {@code apply}. People edit this file, so most fields are optional,
@@ -42,6 +46,28 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
                 tree.paths().contains(ConfigManifest.NAME)
                         ? tree.text(ConfigManifest.NAME, MAX_BYTES).toStringUtf8()
                         : "{}");
+    }
+
+    /** Fails if the manifest above a directory marks one of its files as secret, because that file would become plain text. */
+    static void requireNoSecretsAbove(Path directory, Predicate<String> isPlainFile) throws IOException {
+        Path real = directory.toRealPath();
+        Path above = real.resolveSibling(ConfigManifest.NAME);
+        if (!Files.isDirectory(real) || !Files.isRegularFile(above) || !Files.isReadable(above) || Files.size(above) > MAX_BYTES) {
+            return;
+        }
+        Map<String, ConfigDraft> entries;
+        try {
+            entries = parse(new String(Files.readAllBytes(above), StandardCharsets.UTF_8)).entries;
+        } catch (IllegalArgumentException e) {
+            // Other tools use this file name too.
+            return;
+        }
+        String prefix = real.getFileName() + "/";
+        entries.forEach((file, draft) -> {
+            if (draft.getSecret() && file.startsWith(prefix) && isPlainFile.test(file.substring(prefix.length()))) {
+                throw FileTree.invalid(file, "is a secret in " + above + " (expected: that directory as the source, with --group)");
+            }
+        });
     }
 
     static ManifestDeclarations parse(String text) {

@@ -60,6 +60,7 @@ public final class FileTree implements Closeable {
     private final List<String> unfollowedLinks = new ArrayList<>();
     private final Set<String> directories = new HashSet<>();
     private final Set<String> used = new HashSet<>();
+    private final Set<String> plain = new HashSet<>();
     private final SecretFiles secrets = new SecretFiles();
 
     /** Null for an archive. */
@@ -147,7 +148,7 @@ public final class FileTree implements Closeable {
         return file.startsWith(root) && !("/" + root.relativize(file) + "/").contains("/.git/");
     }
 
-    private void list(ZipFile zip) {
+    private void list(ZipFile zip) throws IOException {
         NavigableMap<String, ZipEntry> entries = new TreeMap<>();
         List<String> listed = new ArrayList<>();
         zip.stream().forEach(entry -> {
@@ -175,10 +176,14 @@ public final class FileTree implements Closeable {
         listed.stream()
                 .filter(path -> path.length() > root)
                 .forEach(path -> directories.add(path.substring(root, path.length() - 1)));
+        Set<String> links = ZipLinks.names(source);
         entries.forEach((name, entry) -> {
             String path = name.substring(root);
             String hidden = hiddenDirectory(path);
-            if (hidden == null) {
+            if (hidden == null && links.contains(entry.getName())) {
+                skip(path, "a symbolic link in an archive");
+                unfollowedLinks.add(path);
+            } else if (hidden == null) {
                 files.put(path, () -> zip.getInputStream(entry));
             } else if (!("/" + hidden).endsWith("/.git/")) {
                 skip(hidden, "a hidden directory");
@@ -334,7 +339,34 @@ public final class FileTree implements Closeable {
         if (git != null) {
             secrets.add(source.resolve(path), secret);
         }
+        if (!secret) {
+            plain.add(path);
+        }
         return true;
+    }
+
+    /** Whether a file has been admitted as plain text. */
+    public boolean isPlain(String path) {
+        return plain.contains(path);
+    }
+
+    /** Returns the reason for each file whose content is not what git tracks. Call it after the files were read. */
+    public Map<String, String> unusable() {
+        return git == null ? Map.of() : git.unusable();
+    }
+
+    /** Returns the patterns of the files that `git archive` leaves out, or null if the source is a checkout or has none. */
+    public @Nullable ExportRules exportRules() throws IOException {
+        if (git != null && git.isInRepository()) {
+            return null;
+        }
+        Map<String, ByteString> rules = new TreeMap<>();
+        for (String path : files.keySet()) {
+            if (("/" + path).endsWith("/" + ExportRules.FILE) && !path.startsWith("/")) {
+                ExportRules.add(path, head(path, MAX_GIT_FILE_BYTES), rules);
+            }
+        }
+        return rules.isEmpty() ? null : new ExportRules(rules);
     }
 
     /** Returns the files and submodules that git has, but this tree lacks. Call it after the files were read. */

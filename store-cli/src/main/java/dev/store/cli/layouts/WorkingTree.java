@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ public final class WorkingTree {
     public static final String IGNORED = "git ignores it (expected: a file that git tracks, or a secret)";
 
     private static final String SUBMODULE_MODE = "160000";
+
+    private static final String LINK_MODE = "120000";
 
     private final Path root;
     private final Map<Path, Optional<Path>> repositories = new HashMap<>();
@@ -44,6 +48,10 @@ public final class WorkingTree {
 
     private static boolean isRepository(Path directory) {
         return Files.exists(directory.resolve(".git"), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    boolean isInRepository() {
+        return repository(root).isPresent();
     }
 
     /** Whether the directory is in a copy of a repository that has submodules, such as an extracted archive. */
@@ -107,6 +115,28 @@ public final class WorkingTree {
                 .filter(directory -> !head(directory).isEmpty())
                 .forEach(directory -> addMissing(directory, missing));
         return missing;
+    }
+
+    /** Returns the reason for each file whose content is not what git tracks: a conflict, or a link that is checked out as text. */
+    Map<String, String> unusable() {
+        Map<String, String> unusable = new TreeMap<>();
+        List<Path> directories = Stream.concat(Stream.of(root), ignored.keySet().stream())
+                .distinct()
+                .filter(directory -> repository(directory).isPresent())
+                .toList();
+        for (Path directory : directories) {
+            // A line is "MODE ID STAGE\tPATH".
+            for (String line : Git.list(directory, "ls-files", "-z", "--stage")) {
+                int tab = line.indexOf('\t');
+                Path path = directory.resolve(line.substring(tab + 1));
+                if (line.charAt(tab - 1) != '0') {
+                    unusable.put(root.relativize(path).toString(), "has a merge conflict (expected: a resolved and added file)");
+                } else if (line.startsWith(LINK_MODE) && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                    unusable.put(root.relativize(path).toString(), "is a symbolic link in git, but a file on the disk (expected: a checkout with core.symlinks=true)");
+                }
+            }
+        }
+        return unusable;
     }
 
     private void addMissing(Path directory, Set<String> missing) {

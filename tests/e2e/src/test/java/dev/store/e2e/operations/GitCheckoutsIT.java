@@ -148,6 +148,42 @@ class GitCheckoutsIT {
         assertThat(apply("--yes", 2)).contains("pay/ca.pem: a Git LFS pointer");
     }
 
+    @Test
+    void aSourceThatDiffersFromItsCommitInLinksOrExportedFilesIsRefused() throws IOException {
+        write("repo/pay/a", "1");
+        write("repo/web/db", "1");
+        write("repo/web/old", "1");
+        write("repo/.gitattributes", "web/db export-ignore\n");
+        script("cd repo; ln -s pay eu; commit; git archive -o ../all.zip HEAD; git clone -q -c core.symlinks=false . ../flat");
+        String prune = "config apply --prune --yes -n " + namespace + " " + directory + "/";
+        run(prune + "repo", 0);
+
+        assertThat(run(prune + "flat", 2)).contains("eu: is a symbolic link in git");
+        assertThat(run(prune + "all.zip", 2)).contains("eu: was skipped");
+        script("cd repo; rm eu web/old; commit; git archive -o ../part.zip HEAD");
+        assertThat(run(prune + "part.zip", 2)).contains("web/db: has the attribute export-ignore");
+        assertThat(run(prune + "part.zip --group eu --group pay --layout groups", 0)).contains("1 to delete");
+    }
+
+    @Test
+    void aMergeConflictIsNotPublished() throws IOException {
+        write("pay/a.properties", "a=1\n");
+        script("commit; git checkout -qb other; echo a=2 >pay/a.properties; commit; git checkout -q -; echo a=3 >pay/a.properties;"
+                + " commit; git -c user.name=t -c user.email=t@example.org merge other || true");
+
+        assertThat(apply("--yes", 2)).contains("pay/a.properties: has a merge conflict");
+    }
+
+    @Test
+    void aSecretOfTheManifestAboveTheSourceIsNotReadAsPlainText() throws IOException {
+        write("manifest.json", "{\"entries\": [{\"file\": \"pay/db.yaml\", \"secret\": true}]}");
+        write("pay/db.yaml", "password: decrypted");
+
+        assertThat(run("config apply --dry-run -n " + namespace + " " + directory.resolve("pay"), 2))
+                .contains("pay/db.yaml: is a secret")
+                .doesNotContain("decrypted");
+    }
+
     private String apply(String options, int exitCode) {
         return run("config apply " + directory + " -n " + namespace + " " + options, exitCode);
     }
