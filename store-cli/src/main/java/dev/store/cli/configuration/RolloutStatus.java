@@ -13,6 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Queries the rollout status of an entry: the version that each subscriber has acknowledged. */
 final class RolloutStatus {
@@ -27,6 +30,9 @@ final class RolloutStatus {
 
     /** The last rejection of each subscriber, by id, until it runs its target version. */
     private final Map<String, ConfigReceipt> rejections = new HashMap<>();
+
+    /** The canary version for which each subscriber was last seen to be selected, by id. */
+    private final Map<String, Long> selected = new TreeMap<>();
 
     private ConfigReceiptsResponse awaited = ConfigReceiptsResponse.getDefaultInstance();
 
@@ -88,6 +94,7 @@ final class RolloutStatus {
             ConfigReceiptsResponse response = withEarlierRejections(fetch());
             awaited = response;
             List<String> behind = behind(response, canaryOnly);
+            List<String> gone = canaryOnly ? gone(response) : List.of();
             if (canaryOnly && response.getRejectedByCount() > 0) {
                 return rejected(response);
             }
@@ -101,6 +108,7 @@ final class RolloutStatus {
             }
             boolean running = !untested
                     && behind.isEmpty()
+                    && gone.isEmpty()
                     && (response.getSilentMembersCount() == 0 || fetch - allResponded >= grace);
             if (!running || soaking != response.getGrayVersion()) {
                 soaking = running ? response.getGrayVersion() : 0;
@@ -111,12 +119,30 @@ final class RolloutStatus {
             }
             if (!running && fetch - deadline >= 0) {
                 return (untested ? "no subscriber runs version " + response.getGrayVersion() : "behind: " + behind)
+                        + (gone.isEmpty() ? "" : Text.escapeControls(", disconnected during the wait: " + gone))
                         + ", unresponsive members: " + response.getSilentMembersList()
                         + " (expected: all subscribers run their target version before the timeout)"
                         + rejection(response, behind);
             }
             pause();
         }
+    }
+
+    /** The subscribers that got the canary version during this wait, and are no longer connected. It may have crashed them. */
+    private List<String> gone(ConfigReceiptsResponse response) {
+        long canary = response.getGrayVersion();
+        selected.values().removeIf(version -> version != canary);
+        Set<String> gone = new TreeSet<>(selected.keySet());
+        for (ConfigReceipt receipt : response.getReceiptsList()) {
+            String id = receipt.getInstance().getId();
+            gone.remove(id);
+            if (canary != 0 && receipt.getMeantVersion() == canary) {
+                selected.put(id, canary);
+            } else {
+                selected.remove(id);
+            }
+        }
+        return List.copyOf(gone);
     }
 
     /** Adds the subscribers that rejected the canary version and then disconnected. Older members do not record that. */

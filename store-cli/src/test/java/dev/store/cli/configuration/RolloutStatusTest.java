@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.cli.CommandRun;
@@ -13,6 +14,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code gray promote --wait} treats a member that does not report its subscribers, and a late failure. */
 @Timeout(60)
@@ -75,5 +78,26 @@ class RolloutStatusTest {
     @Test
     void aFailedMemberDoesNotPreventAPromotionWithAShortWait() throws IOException {
         assertThat(queriesBeforePromotion(Integer.MAX_VALUE, "300ms")).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSubscriberThatVanishesDuringTheSoakPreventsThePromotionUntilItIsBack(boolean returns) throws IOException {
+        AtomicInteger queries = new AtomicInteger();
+        ConfigReceipt.Builder running = ConfigReceipt.newBuilder().setMeantVersion(2).setRunningVersion(2);
+        ConfigReceiptsResponse one = ConfigReceiptsResponse.newBuilder().setGrayVersion(2).addReceipts(running).build();
+        ConfigReceiptsResponse both = one.toBuilder().addReceipts(running.setInstance(ConfigInstance.newBuilder().setId("b"))).build();
+        try (ScriptedMember member = ScriptedMember.start(
+                ScriptedMember.unary(
+                        ConfigGrpc.getReceiptsMethod(),
+                        request -> queries.incrementAndGet() == 1 || (returns && queries.get() > 2) ? both : one),
+                ScriptedMember.unary(
+                        ConfigGrpc.getPromoteGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()))) {
+            CommandRun run = CommandRun.against(member.endpoint())
+                    .run("config", "gray", "promote", "pay/app.yaml", "--wait", returns ? "1m" : "0s", "--soak=1ms", "--timeout=30s");
+
+            assertThat(run.exitCode()).as(run.err()).isEqualTo(returns ? ExitCode.OK : ExitCode.UNAVAILABLE);
+            assertThat(run.err().contains("disconnected during the wait: [b]")).isEqualTo(!returns);
+        }
     }
 }
