@@ -210,6 +210,7 @@ class ResolvedSubscriptionsTest {
         assertThat(subscriber.received()).noneMatch(change -> change.endsWith("v: 2"));
         assertThat(subscribe(0, "app", resumed("i", granted)).change(1).hasUnresolved())
                 .isTrue();
+        awaitStatus("p/db", "i runs 0 of 2 cannot resolve a placeholder: the subscriber lacks a permission");
     }
 
     @Test

@@ -377,20 +377,20 @@ final class ConfigSubscriberState {
     }
 
     /**
-     * The status of an entry that only the running deliveries still use, because the subscriber has not accepted the newer ones. The
-     * acknowledged ids tell that also after a reconnection. They come from the client, so they count only for an entry that it may read.
+     * The status of an entry that only the running deliveries still use, because the subscriber has not got or accepted newer ones. The
+     * resolution ids tell that also after a reconnection. They come from the client, so they count only for an entry that it may read.
      */
     private List<ConfigReceipt.Builder> formerUses(EntryName name, UsedEntries uses) {
-        List<ConfigReceipt.Builder> ways = new ArrayList<>();
+        List<ConfigReceipt.Builder> ways = new ArrayList<>(uses.keptStatus(name));
         running.forEach((outer, run) -> {
             if (!run.resolution.isEmpty() && !run.resolution.equals(uses.id(outer))) {
                 long version = ResolutionIds.versions(run.resolution, List.of(name)).getOrDefault(name, 0L);
-                if (version != 0 && !uses.isUsedBy(name, outer) && mayRead.test(name)) {
+                if (version != 0 && !uses.isUsedBy(name, outer)) {
                     ways.add(ConfigReceipt.newBuilder().setSentVersion(version).setRunningVersion(version).setAcknowledgedAtMs(run.atMs));
                 }
             }
         });
-        return ways;
+        return ways.isEmpty() || mayRead.test(name) ? ways : List.of();
     }
 
     private ConfigReceipt.Builder ownStatus(EntryName name, ConfigView view) {

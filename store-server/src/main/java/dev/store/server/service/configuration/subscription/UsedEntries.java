@@ -30,6 +30,9 @@ final class UsedEntries {
         /** The id of the last resolution that was sent, or else the one that the subscriber reported at the start. */
         String id = "";
 
+        /** Like {@code id}, but never that of a failed resolution. */
+        String goodId = "";
+
         /** Whether {@code id} is from an earlier stream. */
         boolean inherited;
 
@@ -74,6 +77,7 @@ final class UsedEntries {
         if (!id.isEmpty()) {
             Outer state = outers.computeIfAbsent(outer, name -> new Outer());
             state.id = id;
+            state.goodId = ResolutionIds.isFailed(id) ? "" : id;
             state.inherited = true;
         }
     }
@@ -134,6 +138,7 @@ final class UsedEntries {
                 .collect(Collectors.toUnmodifiableMap(Resolution.Use::name, Resolution.Use::version));
         if (resolution.error() == null) {
             state.sent = state.tried;
+            state.goodId = state.id;
         }
         reindex(outer, before, state.names(), index);
     }
@@ -234,6 +239,17 @@ final class UsedEntries {
         if (!current && status.getRunningVersion() == targets.applyAsLong(outer)) {
             status.setRunningVersion(0);
         }
+    }
+
+    /** The rollout status of an entry that a failed resolution has not reached, but whose value the subscriber keeps. */
+    synchronized List<ConfigReceipt.Builder> keptStatus(EntryName used) {
+        List<ConfigReceipt.Builder> all = new ArrayList<>();
+        outers.forEach((outer, state) -> {
+            if (!state.unresolved.isEmpty() && !isUsedBy(used, outer)) {
+                ResolutionIds.versions(state.goodId, List.of(used)).values().forEach(version -> all.add(ConfigReceipt.newBuilder().setSentVersion(version).setFailure(state.unresolved)));
+            }
+        });
+        return all;
     }
 
     /** The rollout status of a used entry, once for each outer entry that uses it. */
