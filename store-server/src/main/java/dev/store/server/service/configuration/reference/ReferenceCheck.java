@@ -181,14 +181,22 @@ public final class ReferenceCheck {
                         .toList();
     }
 
+    /** The nearest secret that an entry reaches through the entries that the caller may read. */
     private Optional<EntryName> firstSecret(EntryName name, Function<EntryName, @Nullable ConfigEntry> state) {
-        return references(name, state).stream()
-                .filter(reference -> !reference.isPattern() && mayRead(reference.target()))
-                .map(Reference::target)
-                .filter(target -> Optional.ofNullable(content(target, state))
-                        .filter(content -> content.entry().getSecret())
-                        .isPresent())
-                .findFirst();
+        Set<EntryName> seen = new HashSet<>(Set.of(name));
+        Deque<EntryName> open = new ArrayDeque<>(seen);
+        while (!open.isEmpty()) {
+            for (Reference reference : references(open.remove(), state)) {
+                EntryName target = reference.target();
+                Content content = !reference.isPattern() && mayRead(target) && seen.add(target) ? content(target, state) : null;
+                if (content != null && content.entry().getSecret()) {
+                    return Optional.of(target);
+                } else if (content != null) {
+                    open.add(target);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private Set<String> unreadableReferences(Content content) {

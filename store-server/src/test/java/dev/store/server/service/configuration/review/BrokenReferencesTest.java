@@ -191,6 +191,11 @@ class BrokenReferencesTest extends ReferringNode {
                 .singleElement()
                 .asString()
                 .startsWith("pay/app starts to use the secret vault/db");
+        publish("root", yaml("web/app", "t: 1"));
+        assertThat(publish("carol", yaml("web/app", "t: ${pay/app:t}")))
+                .singleElement()
+                .asString()
+                .startsWith("web/app starts to use the secret vault/db");
         assertThat(publish("carol", yaml("pay/app", USES_TOKEN + "\nx: 1"))).isEmpty();
     }
 
