@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
@@ -43,6 +44,14 @@ public final class ChangedValues {
     /** A line of dotenv whose value, outside single quotes and comments, has a variable that other tools expand. */
     private static final Pattern DOTENV_VARIABLE = Pattern.compile(
             "[^#=]*+=[ \\t]*+(?:\"[^\"]*?|(?!['\"])[^#]*?)(?<![$\\\\])\\$(?:\\{[A-Za-z_]\\w*+[:}]|[A-Z_][A-Z0-9_]*+(?!\\w)).*+");
+
+    /** An unquoted value, and then a comment that does not start with a space, as one would that a person has written. */
+    private static final String CUT_BY_COMMENT = "[^#;:=]*+[:=][ \\t]*+[^\\s\"'#][^\"']*?[ \\t]%s[^\\s#].*+";
+
+    private static final Map<ConfigType, Pattern> CUT_VALUES = Map.of(
+            ConfigType.CONFIG_TYPE_YAML, Pattern.compile(CUT_BY_COMMENT.replace("%s", "#")),
+            ConfigType.CONFIG_TYPE_DOTENV, Pattern.compile(CUT_BY_COMMENT.replace("%s", "#")),
+            ConfigType.CONFIG_TYPE_INI, Pattern.compile(CUT_BY_COMMENT.replace("%s", "[#;]")));
 
     /** What follows the colon of a key whose value YAML has taken for a comment. */
     private static final Pattern COMMENT_AS_VALUE = Pattern.compile("[ \\t]++#\\S");
@@ -89,6 +98,11 @@ public final class ChangedValues {
             found.addLines(
                     DOTENV_VARIABLE,
                     "Store does not expand a variable such as ${NAME}, so it arrives as written; write its value, use ${GROUP/NAME:KEY}, or put it in single quotes");
+        }
+        if (found.secret && CUT_VALUES.containsKey(ConfigTypes.of(version))) {
+            found.addLines(
+                    Objects.requireNonNull(CUT_VALUES.get(ConfigTypes.of(version))),
+                    "the rest of an unquoted value is read as a comment, so it will not arrive; put the value in quotes");
         }
         found.dollars();
         return found.causes.entrySet().stream()

@@ -146,4 +146,14 @@ class ChangedValuesTest {
                 .asString()
                 .startsWith("lines 2, 3, 8: Store does not expand");
     }
+
+    @Test
+    void aSecretThatACommentCutsOffIsReported() {
+        assertThat(warnings("a", "p: abc #def\nq: abc # a remark\nr: 'abc #def'\ns: abc#def", true))
+                .singleElement()
+                .asString()
+                .startsWith("line 1: the rest of an unquoted value");
+        assertThat(warnings(ConfigType.CONFIG_TYPE_DOTENV, "p=abc #def")).hasSize(1);
+        assertThat(warnings(ConfigType.CONFIG_TYPE_INI, "p=abc ;def")).hasSize(1);
+    }
 }
