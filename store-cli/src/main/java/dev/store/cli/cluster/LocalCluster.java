@@ -78,7 +78,12 @@ final class LocalCluster {
             for (LocalNode node : absent) {
                 started.add(start(node, progress));
             }
-            awaitLeader(absent.isEmpty() ? layout.nodes().stream().map(this::process).toList() : started, timeoutMillis, progress);
+            awaitLeader(
+                    absent.isEmpty()
+                            ? layout.nodes().stream().map(this::process).toList()
+                            : started,
+                    timeoutMillis,
+                    progress);
             if (layout.secure()) {
                 progress.status("enabling access control");
                 new LocalSecurity(layout.directory()).enforce(layout);
@@ -94,7 +99,9 @@ final class LocalCluster {
     }
 
     private String securityHint() {
-        return awaitsAccessControl() ? " Access control is not enforced yet; run `store cluster start` again to finish." : "";
+        return awaitsAccessControl()
+                ? " Access control is not enforced yet; run `store cluster start` again to finish."
+                : "";
     }
 
     private NodeProcess start(LocalNode node, Progress progress) throws IOException {
@@ -147,7 +154,8 @@ final class LocalCluster {
                 node.name() + " exited during startup. Last lines of its log " + node.log() + ":" + process.logTail(),
                 process.exitCode()
                                 .map(code -> "Its exit code was " + code + ". ")
-                                .orElse("") + "The other nodes are still running; `store cluster stop` stops them." + securityHint(),
+                                .orElse("") + "The other nodes are still running; `store cluster stop` stops them."
+                        + securityHint(),
                 ExitCode.FAILED);
     }
 

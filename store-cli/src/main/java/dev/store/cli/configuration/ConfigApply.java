@@ -225,7 +225,9 @@ final class ConfigApply extends PlanCommand {
                 .flatMap(ConfigApply::usualPaths)
                 .toList();
         exportRules.firstOmitted(paths).ifPresent(path -> {
-            throw FileTree.invalid(path, "has the attribute export-ignore, so --prune could delete an entry that the commit has (expected: a checkout)");
+            throw FileTree.invalid(
+                    path,
+                    "has the attribute export-ignore, so --prune could delete an entry that the commit has (expected: a checkout)");
         });
     }
 

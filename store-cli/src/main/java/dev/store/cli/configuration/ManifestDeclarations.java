@@ -52,7 +52,10 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
     static void requireNoSecretsAbove(Path directory, Predicate<String> isPlainFile) throws IOException {
         Path real = directory.toRealPath();
         Path above = real.resolveSibling(ConfigManifest.NAME);
-        if (!Files.isDirectory(real) || !Files.isRegularFile(above) || !Files.isReadable(above) || Files.size(above) > MAX_BYTES) {
+        if (!Files.isDirectory(real)
+                || !Files.isRegularFile(above)
+                || !Files.isReadable(above)
+                || Files.size(above) > MAX_BYTES) {
             return;
         }
         Map<String, ConfigDraft> entries;
@@ -65,7 +68,8 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
         String prefix = real.getFileName() + "/";
         entries.forEach((file, draft) -> {
             if (draft.getSecret() && file.startsWith(prefix) && isPlainFile.test(file.substring(prefix.length()))) {
-                throw FileTree.invalid(file, "is a secret in " + above + " (expected: that directory as the source, with --group)");
+                throw FileTree.invalid(
+                        file, "is a secret in " + above + " (expected: that directory as the source, with --group)");
             }
         });
     }

@@ -23,13 +23,18 @@ public final class ExportRules {
 
     /** Adds the ignore file that stands for a file of attributes. */
     static void add(String path, ByteString attributes, Map<String, ByteString> rules) {
-        String patterns = attributes.toStringUtf8().lines()
+        String patterns = attributes
+                .toStringUtf8()
+                .lines()
                 .map(String::strip)
-                .filter(line -> !line.startsWith("#") && List.of(line.split("\\s+", -1)).contains("export-ignore"))
+                .filter(line ->
+                        !line.startsWith("#") && List.of(line.split("\\s+", -1)).contains("export-ignore"))
                 .map(line -> line.startsWith("\"") ? line.split("\"", -1)[1] : line.split("\\s", -1)[0])
                 .collect(Collectors.joining("\n"));
         if (!patterns.isEmpty()) {
-            rules.put(path.substring(0, path.length() - FILE.length()) + IgnoreFiles.NAME, ByteString.copyFromUtf8(patterns));
+            rules.put(
+                    path.substring(0, path.length() - FILE.length()) + IgnoreFiles.NAME,
+                    ByteString.copyFromUtf8(patterns));
         }
     }
 

@@ -130,9 +130,13 @@ public final class WorkingTree {
                 int tab = line.indexOf('\t');
                 Path path = directory.resolve(line.substring(tab + 1));
                 if (line.charAt(tab - 1) != '0') {
-                    unusable.put(root.relativize(path).toString(), "has a merge conflict (expected: a resolved and added file)");
+                    unusable.put(
+                            root.relativize(path).toString(),
+                            "has a merge conflict (expected: a resolved and added file)");
                 } else if (line.startsWith(LINK_MODE) && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-                    unusable.put(root.relativize(path).toString(), "is a symbolic link in git, but a file on the disk (expected: a checkout with core.symlinks=true)");
+                    unusable.put(
+                            root.relativize(path).toString(),
+                            "is a symbolic link in git, but a file on the disk (expected: a checkout with core.symlinks=true)");
                 }
             }
         }

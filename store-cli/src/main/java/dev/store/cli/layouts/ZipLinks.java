@@ -31,12 +31,16 @@ final class ZipLinks {
         ByteBuffer tail;
         try (FileChannel file = FileChannel.open(archive)) {
             long length = Math.min(file.size(), TAIL_BYTES);
-            tail = file.map(FileChannel.MapMode.READ_ONLY, file.size() - length, length).order(ByteOrder.LITTLE_ENDIAN);
+            tail = file.map(FileChannel.MapMode.READ_ONLY, file.size() - length, length)
+                    .order(ByteOrder.LITTLE_ENDIAN);
         }
         Set<String> names = new HashSet<>();
         for (int at = 0; at + NAME < tail.limit(); at++) {
-            if (tail.getInt(at) == SIGNATURE && tail.get(at + SYSTEM) == UNIX && (tail.getShort(at + UNIX_MODE) & FILE_TYPE) == LINK) {
-                byte[] name = new byte[Math.min(Short.toUnsignedInt(tail.getShort(at + NAME_LENGTH)), tail.limit() - at - NAME)];
+            if (tail.getInt(at) == SIGNATURE
+                    && tail.get(at + SYSTEM) == UNIX
+                    && (tail.getShort(at + UNIX_MODE) & FILE_TYPE) == LINK) {
+                byte[] name = new byte
+                        [Math.min(Short.toUnsignedInt(tail.getShort(at + NAME_LENGTH)), tail.limit() - at - NAME)];
                 tail.get(at + NAME, name);
                 names.add(new String(name, StandardCharsets.UTF_8));
                 at += NAME + name.length - 1;

@@ -19,8 +19,6 @@ import dev.store.api.v1.ConfigGetResponse;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.ConfigListGraysRequest;
-import dev.store.api.v1.ConfigListGraysResponse;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -173,7 +171,9 @@ final class EntryFeed extends Feed {
         }
         FailedCanaries failed = new FailedCanaries(inputs.client().calls(), inputs.instance());
         return (version.gray() && failed.includes(key(), version.number()))
-                || (version.usesGray() && !version.resolution().equals(running.resolution()) && failed.areUsedBy(key()));
+                || (version.usesGray()
+                        && !version.resolution().equals(running.resolution())
+                        && failed.areUsedBy(key()));
     }
 
     /** Whether an abort or a rollback has replaced the new content of a snapshot. An ordinary publication waits for its turn. */

@@ -55,12 +55,16 @@ final class FailedCanaries {
 
     private List<ConfigGray> failed(ConfigKey key) {
         return byGroup.computeIfAbsent(key.getGroup(), this::list).stream()
-                .filter(gray -> gray.getKey().equals(key) && gray.getRejectedByCount() >= Math.max(1, gray.getAutoAbort()))
+                .filter(gray ->
+                        gray.getKey().equals(key) && gray.getRejectedByCount() >= Math.max(1, gray.getAutoAbort()))
                 .toList();
     }
 
     private List<ConfigGray> list(String group) {
-        ConfigListGraysRequest request = ConfigListGraysRequest.newBuilder().setNamespace(calls.namespace()).setGroup(group).build();
+        ConfigListGraysRequest request = ConfigListGraysRequest.newBuilder()
+                .setNamespace(calls.namespace())
+                .setGroup(group)
+                .build();
         return calls.repeatable(ConfigGrpc.getListGraysMethod(), request, ConfigListGraysResponse::getHeader)
                 .thenApply(ConfigListGraysResponse::getGraysList)
                 .exceptionally(unknown -> List.of())
@@ -68,14 +72,21 @@ final class FailedCanaries {
     }
 
     private List<ConfigKey> placeholderTargets(ConfigKey key) {
-        ConfigReferencesRequest request = ConfigReferencesRequest.newBuilder().setNamespace(calls.namespace()).setKey(key).build();
-        List<ConfigReference> uses = calls.repeatable(ConfigGrpc.getReferencesMethod(), request, ConfigReferencesResponse::getHeader)
+        ConfigReferencesRequest request = ConfigReferencesRequest.newBuilder()
+                .setNamespace(calls.namespace())
+                .setKey(key)
+                .build();
+        List<ConfigReference> uses = calls.repeatable(
+                        ConfigGrpc.getReferencesMethod(), request, ConfigReferencesResponse::getHeader)
                 .thenApply(ConfigReferencesResponse::getUsesList)
                 .exceptionally(unknown -> List.of())
                 .join();
         return uses.stream()
                 .filter(use -> !use.getSpringImport())
-                .map(use -> ConfigKey.newBuilder().setGroup(use.getGroup()).setName(use.getName()).build())
+                .map(use -> ConfigKey.newBuilder()
+                        .setGroup(use.getGroup())
+                        .setName(use.getName())
+                        .build())
                 .toList();
     }
 

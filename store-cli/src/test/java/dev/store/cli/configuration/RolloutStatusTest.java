@@ -84,9 +84,15 @@ class RolloutStatusTest {
     @ValueSource(booleans = {true, false})
     void aSubscriberThatVanishesDuringTheSoakPreventsThePromotionUntilItIsBack(boolean returns) throws IOException {
         AtomicInteger queries = new AtomicInteger();
-        ConfigReceipt.Builder running = ConfigReceipt.newBuilder().setMeantVersion(2).setRunningVersion(2);
-        ConfigReceiptsResponse one = ConfigReceiptsResponse.newBuilder().setGrayVersion(2).addReceipts(running).build();
-        ConfigReceiptsResponse both = one.toBuilder().addReceipts(running.setInstance(ConfigInstance.newBuilder().setId("b"))).build();
+        ConfigReceipt.Builder running =
+                ConfigReceipt.newBuilder().setMeantVersion(2).setRunningVersion(2);
+        ConfigReceiptsResponse one = ConfigReceiptsResponse.newBuilder()
+                .setGrayVersion(2)
+                .addReceipts(running)
+                .build();
+        ConfigReceiptsResponse both = one.toBuilder()
+                .addReceipts(running.setInstance(ConfigInstance.newBuilder().setId("b")))
+                .build();
         try (ScriptedMember member = ScriptedMember.start(
                 ScriptedMember.unary(
                         ConfigGrpc.getReceiptsMethod(),
@@ -94,7 +100,15 @@ class RolloutStatusTest {
                 ScriptedMember.unary(
                         ConfigGrpc.getPromoteGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()))) {
             CommandRun run = CommandRun.against(member.endpoint())
-                    .run("config", "gray", "promote", "pay/app.yaml", "--wait", returns ? "1m" : "0s", "--soak=1ms", "--timeout=30s");
+                    .run(
+                            "config",
+                            "gray",
+                            "promote",
+                            "pay/app.yaml",
+                            "--wait",
+                            returns ? "1m" : "0s",
+                            "--soak=1ms",
+                            "--timeout=30s");
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(returns ? ExitCode.OK : ExitCode.UNAVAILABLE);
             assertThat(run.err().contains("disconnected during the wait: [b]")).isEqualTo(!returns);

@@ -45,7 +45,11 @@ final class ConfigLoader {
     private ConfigLoader(SpringEntrySource entries, ConfigRequest request, String group) {
         this.entries = entries;
         this.request = request;
-        this.placeholders = new SpringPlaceholders(this::lookUp, SpringPlaceholders.MAX_DIRECTIVE_CHARACTERS, entries.budget()::charge, SpringErrors::badRequest);
+        this.placeholders = new SpringPlaceholders(
+                this::lookUp,
+                SpringPlaceholders.MAX_DIRECTIVE_CHARACTERS,
+                entries.budget()::charge,
+                SpringErrors::badRequest);
         this.root = new ImportNode.Children(List.of(ImportLocation.root(group)));
     }
 

@@ -44,7 +44,11 @@ public final class SpringPlaceholders {
      * @param budget receives the bytes that are allocated, and may throw
      * @param error creates the exception for a text that cannot be resolved
      */
-    public SpringPlaceholders(Function<String, @Nullable String> properties, long maxCharacters, LongConsumer budget, Function<String, RuntimeException> error) {
+    public SpringPlaceholders(
+            Function<String, @Nullable String> properties,
+            long maxCharacters,
+            LongConsumer budget,
+            Function<String, RuntimeException> error) {
         this.error = error;
         this.properties = properties;
         this.maxCharacters = maxCharacters;
@@ -145,8 +149,8 @@ public final class SpringPlaceholders {
             return null;
         }
         if (!inProgress.add(name)) {
-            throw error.apply("the placeholder ${" + name + "} leads back to itself: "
-                    + String.join(" -> ", inProgress) + " -> " + name + "; remove the cycle");
+            throw error.apply("the placeholder ${" + name + "} leads back to itself: " + String.join(" -> ", inProgress)
+                    + " -> " + name + "; remove the cycle");
         }
         String resolved = replace(value, unknown == Unknown.KEEP ? Unknown.KEEP : Unknown.FAIL, depth);
         inProgress.remove(name);

@@ -104,7 +104,9 @@ class ExecCanariesIT {
 
         store.succeed("config gray start vault/mode bad --percent 100");
 
-        Await.until(WAIT, "the second rejection", () -> store.run("config receipts vault/mode -o json").output().contains("has been rejected already"));
+        Await.until(WAIT, "the second rejection", () -> store.run("config receipts vault/mode -o json")
+                .output()
+                .contains("has been rejected already"));
         awaitLog("good good bad good");
     }
 

@@ -154,7 +154,8 @@ class GitCheckoutsIT {
         write("repo/web/db", "1");
         write("repo/web/old", "1");
         write("repo/.gitattributes", "web/db export-ignore\n");
-        script("cd repo; ln -s pay eu; commit; git archive -o ../all.zip HEAD; git clone -q -c core.symlinks=false . ../flat");
+        script(
+                "cd repo; ln -s pay eu; commit; git archive -o ../all.zip HEAD; git clone -q -c core.symlinks=false . ../flat");
         String prune = "config apply --prune --yes -n " + namespace + " " + directory + "/";
         run(prune + "repo", 0);
 
@@ -162,14 +163,16 @@ class GitCheckoutsIT {
         assertThat(run(prune + "all.zip", 2)).contains("eu: was skipped");
         script("cd repo; rm eu web/old; commit; git archive -o ../part.zip HEAD");
         assertThat(run(prune + "part.zip", 2)).contains("web/db: has the attribute export-ignore");
-        assertThat(run(prune + "part.zip --group eu --group pay --layout groups", 0)).contains("1 to delete");
+        assertThat(run(prune + "part.zip --group eu --group pay --layout groups", 0))
+                .contains("1 to delete");
     }
 
     @Test
     void aMergeConflictIsNotPublished() throws IOException {
         write("pay/a.properties", "a=1\n");
-        script("commit; git checkout -qb other; echo a=2 >pay/a.properties; commit; git checkout -q -; echo a=3 >pay/a.properties;"
-                + " commit; git -c user.name=t -c user.email=t@example.org merge other || true");
+        script(
+                "commit; git checkout -qb other; echo a=2 >pay/a.properties; commit; git checkout -q -; echo a=3 >pay/a.properties;"
+                        + " commit; git -c user.name=t -c user.email=t@example.org merge other || true");
 
         assertThat(apply("--yes", 2)).contains("pay/a.properties: has a merge conflict");
     }

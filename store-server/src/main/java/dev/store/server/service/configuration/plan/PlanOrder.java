@@ -100,7 +100,8 @@ final class PlanOrder {
     }
 
     /** Returns a function that replaces one of the sets with its parts if it does not fit into a step. */
-    private static Function<List<Change>, Stream<List<Change>>> splitter(List<List<Change>> sets, List<List<Change>> parts) {
+    private static Function<List<Change>, Stream<List<Change>>> splitter(
+            List<List<Change>> sets, List<List<Change>> parts) {
         Map<Change, Change> firstOfSet = new HashMap<>();
         sets.forEach(set -> set.forEach(change -> firstOfSet.put(change, set.get(0))));
         Map<Change, List<List<Change>>> partsOfFirst = new HashMap<>();

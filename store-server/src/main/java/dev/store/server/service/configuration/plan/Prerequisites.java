@@ -75,9 +75,12 @@ record Prerequisites(
         };
         Set<Reference> patterns = new HashSet<>();
         for (EntryName user : affected) {
-            for (Reference reference : Iterables.concat(references.references(user, name -> null), references.references(user, proposed::get))) {
+            for (Reference reference : Iterables.concat(
+                    references.references(user, name -> null), references.references(user, proposed::get))) {
                 if (reference.isPattern() && reference.isImport() && patterns.add(reference)) {
-                    affected.stream().filter(reference::matches).forEach(match -> join.accept(reference.target(), match));
+                    affected.stream()
+                            .filter(reference::matches)
+                            .forEach(match -> join.accept(reference.target(), match));
                 }
                 if (affected.contains(reference.target()) || neighbors.containsKey(reference.target())) {
                     join.accept(user, reference.target());
@@ -86,7 +89,8 @@ record Prerequisites(
         }
         for (Change first : entries.values()) {
             if (first.companions.isEmpty()) {
-                for (EntryName name : Traverser.<EntryName>forGraph(neighbors::get).breadthFirst(first.name)) {
+                for (EntryName name :
+                        Traverser.<EntryName>forGraph(neighbors::get).breadthFirst(first.name)) {
                     Change other = entries.get(name);
                     if (other != null) {
                         first.companions.add(other);

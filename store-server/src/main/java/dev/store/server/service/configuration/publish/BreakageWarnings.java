@@ -79,7 +79,9 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
         for (TxnOp operation : command.build().getTxn().getThenList()) {
             if (ApprovalCheck.putsVersion(operation)) {
                 ConfigVersionRecord version = ApprovalCheck.version(operation.getPut());
-                if (version.getCanaryStepsCount() == 0 || endsWith(version, Action.ACTION_PROMOTED) || endsWith(version, Action.ACTION_ABORTED)) {
+                if (version.getCanaryStepsCount() == 0
+                        || endsWith(version, Action.ACTION_PROMOTED)
+                        || endsWith(version, Action.ACTION_ABORTED)) {
                     versions.put(
                             EntryName.of(caller.namespace(), operation.getPut().getKey()), version);
                 }
@@ -90,10 +92,12 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
 
     private List<String> check(Map<EntryName, ConfigVersionRecord> versions, KeyspaceView view) {
         Map<EntryName, ConfigEntry> proposed = new HashMap<>();
-        versions.forEach((name, version) -> proposed.put(name, endsWith(version, Action.ACTION_ABORTED) ? stable(name, view) : entry(name, version)));
+        versions.forEach((name, version) -> proposed.put(
+                name, endsWith(version, Action.ACTION_ABORTED) ? stable(name, view) : entry(name, version)));
         ReferenceCheck check = context.references().check(caller, view);
-        boolean own =
-                versions.values().stream().allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH && !endsWith(version, Action.ACTION_ABORTED));
+        boolean own = versions.values().stream()
+                .allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH
+                        && !endsWith(version, Action.ACTION_ABORTED));
         return (own ? check.ofOwnDrafts() : check).warnings(proposed);
     }
 

@@ -1,9 +1,7 @@
 package dev.store.server.service.configuration.reference;
 
-import com.google.common.collect.Sets;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.records.RecordCommand;
@@ -86,7 +84,8 @@ public final class ReferenceCheck {
                 boolean worked = old != null && before.isEmpty();
                 after.stream()
                         .filter(failure -> !before.contains(failure.reference()))
-                        .map(failure -> describe(name, name.toString(), failure, group -> worked || groups.contains(group)))
+                        .map(failure ->
+                                describe(name, name.toString(), failure, group -> worked || groups.contains(group)))
                         .max(Comparator.comparing(BrokenReference::certain))
                         .ifPresent(broken::add);
             }
@@ -188,7 +187,8 @@ public final class ReferenceCheck {
         while (!open.isEmpty()) {
             for (Reference reference : references(open.remove(), state)) {
                 EntryName target = reference.target();
-                Content content = !reference.isPattern() && mayRead(target) && seen.add(target) ? content(target, state) : null;
+                Content content =
+                        !reference.isPattern() && mayRead(target) && seen.add(target) ? content(target, state) : null;
                 if (content != null && content.entry().getSecret()) {
                     return Optional.of(target);
                 } else if (content != null) {
@@ -354,7 +354,8 @@ public final class ReferenceCheck {
                 : Resolution.failures(content, stored, permissions, proposed, canaries, ownDrafts);
     }
 
-    private BrokenReference describe(EntryName name, String subject, Failure failure, Predicate<EntryName> meantGroups) {
+    private BrokenReference describe(
+            EntryName name, String subject, Failure failure, Predicate<EntryName> meantGroups) {
         EntryName group = failure.missingGroup();
         boolean meant =
                 group == null || meantGroups.test(group) || storedGroups.computeIfAbsent(group, stored::isKnown);

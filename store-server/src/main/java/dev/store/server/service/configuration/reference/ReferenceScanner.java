@@ -1,33 +1,19 @@
 package dev.store.server.service.configuration.reference;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.store.api.Limits;
-import dev.store.api.format.ConfigTypes;
-import dev.store.server.core.spring.FlatProperties;
-import dev.store.server.core.spring.ImportLocation;
-import dev.store.server.core.spring.Property;
-import dev.store.server.core.spring.SpringJson;
-import dev.store.server.core.spring.SpringNames;
-import dev.store.server.core.spring.SpringProperties;
-import dev.store.server.core.spring.SpringYaml;
-import dev.store.server.core.spring.UnreadableFileException;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import dev.store.server.service.configuration.state.Reference.Kind;
 import dev.store.server.service.configuration.state.ReferenceIndex;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the references in the content of one entry. */
 final class ReferenceScanner {

@@ -117,7 +117,8 @@ final class Resolution {
     }
 
     private boolean isRejectedBySpring(Content content) {
-        return !isHidden(content) && resolvedIfKnown(content).filter(SpringImports::isRejected).isPresent();
+        return !isHidden(content)
+                && resolvedIfKnown(content).filter(SpringImports::isRejected).isPresent();
     }
 
     private List<Failure> failures(Content content) {

@@ -31,7 +31,11 @@ final class SpringBreakage {
     private final Map<EntryName, Boolean> emptyGroups = new HashMap<>();
     private final Map<Reference, Optional<EntryName>> deletedTargets = new HashMap<>();
 
-    SpringBreakage(ReferenceCheck check, StoredContents stored, PermissionSet permissions, Map<EntryName, ConfigEntry> proposed) {
+    SpringBreakage(
+            ReferenceCheck check,
+            StoredContents stored,
+            PermissionSet permissions,
+            Map<EntryName, ConfigEntry> proposed) {
         this.check = check;
         this.stored = stored;
         this.permissions = permissions;
@@ -48,7 +52,9 @@ final class SpringBreakage {
         List<BrokenReference> broken = new ArrayList<>();
         for (EntryName user : affected) {
             List<Reference> references = check.references(user, proposed::get);
-            references.stream().filter(reference -> reference.isImport() && reference.isPattern()).forEach(patterns::add);
+            references.stream()
+                    .filter(reference -> reference.isImport() && reference.isPattern())
+                    .forEach(patterns::add);
             references.stream()
                     .flatMap(reference -> Stream.concat(
                             emptyGroup(user, reference, filled).stream(), deletedTarget(user, reference).stream()))
@@ -78,7 +84,10 @@ final class SpringBreakage {
         }
         boolean hadEntries = stored.hasEntries(group);
         return hadEntries || proposed.containsKey(user)
-                ? Optional.of(failedImport(user, "a group without entries (expected: an entry in it, or the prefix optional:)", hadEntries))
+                ? Optional.of(failedImport(
+                        user,
+                        "a group without entries (expected: an entry in it, or the prefix optional:)",
+                        hadEntries))
                 : Optional.empty();
     }
 
@@ -97,7 +106,10 @@ final class SpringBreakage {
                         .map(Map.Entry::getKey)
                         .filter(name -> reference.matches(name) && check.mayRead(name))
                         .min(Comparator.naturalOrder()))
-                .map(target -> failedImport(user, "a placeholder can name " + target + " (expected: an existing entry, or the prefix optional:)", true));
+                .map(target -> failedImport(
+                        user,
+                        "a placeholder can name " + target + " (expected: an existing entry, or the prefix optional:)",
+                        true));
     }
 
     private BrokenReference failedImport(EntryName user, String reason, boolean certain) {
@@ -114,13 +126,15 @@ final class SpringBreakage {
         boolean readable = check.mayRead(name);
         // Comparing would tell a caller who may only write what the stored version contains.
         boolean compared = readable || !proposed.containsKey(name);
-        if (!check.isRejectedBySpring(name, proposed::get) || (compared && check.isRejectedBySpring(name, other -> null))) {
+        if (!check.isRejectedBySpring(name, proposed::get)
+                || (compared && check.isRejectedBySpring(name, other -> null))) {
             return Optional.empty();
         }
         return Optional.of(new BrokenReference(
                 name,
                 (readable || proposed.containsKey(name) ? name.toString() : ReferenceCheck.UNREADABLE)
-                        + " cannot be loaded by Spring (expected: content that Spring can read, without " + SpringNames.PROFILES + ")",
+                        + " cannot be loaded by Spring (expected: content that Spring can read, without "
+                        + SpringNames.PROFILES + ")",
                 imported || stored.isLive(name)));
     }
 }

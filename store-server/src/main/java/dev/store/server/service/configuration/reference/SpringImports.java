@@ -15,12 +15,8 @@ import dev.store.server.core.spring.UnreadableFileException;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import dev.store.server.service.configuration.state.Reference.Kind;
-import dev.store.server.service.configuration.state.ReferenceIndex;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +25,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -148,7 +143,8 @@ final class SpringImports {
     }
 
     private void addUndetermined(ImportLocation location) {
-        boolean inOneGroup = addAllStartingWith(location.text().substring(0, location.text().indexOf(UNKNOWN)));
+        boolean inOneGroup =
+                addAllStartingWith(location.text().substring(0, location.text().indexOf(UNKNOWN)));
         String entry = location.name();
         if (inOneGroup && location.isRequired() && entry.contains(UNKNOWN)) {
             String start = entry.substring(0, entry.indexOf(UNKNOWN));

@@ -70,11 +70,14 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         RequestedWrite requested = context.contents().read(view, request);
         ReferenceWarnings references = new ReferenceWarnings(context.config(), caller, view);
         // A step of a plan checks its references by itself.
-        List<String> broken = requested.change().hasApply()
-                ? List.of()
-                : references.brokenByApproval(requested);
+        List<String> broken = requested.change().hasApply() ? List.of() : references.brokenByApproval(requested);
         return new Attempt(
-                request, request.baseRows(view), requested, requested.prepare(context.writes(), caller, true), broken, references.unseenChanges(requested, request.row().modRevision()));
+                request,
+                request.baseRows(view),
+                requested,
+                requested.prepare(context.writes(), caller, true),
+                broken,
+                references.unseenChanges(requested, request.row().modRevision()));
     }
 
     @Override

@@ -65,7 +65,10 @@ final class ReferenceWarnings {
                         .forEach(reference -> unreviewed.add(unreviewed(rules, name, next.getSecret(), reference)));
             }
         });
-        return Stream.of(check.warnings(proposed).stream(), unreviewed.stream().limit(MAX_LISTED), unseenChanges(write, submitted).stream())
+        return Stream.of(
+                        check.warnings(proposed).stream(),
+                        unreviewed.stream().limit(MAX_LISTED),
+                        unseenChanges(write, submitted).stream())
                 .flatMap(Function.identity())
                 .toList();
     }
@@ -95,8 +98,13 @@ final class ReferenceWarnings {
                     .toList();
             for (StoredHead target : targets) {
                 String shown = use.behindSecret ? "an entry" : target.name().toString();
-                unseenChange(target, submitted).ifPresent(change -> warnings.add(use.root + " starts to use " + shown + ", which " + change + " without approval"));
-                open.add(new Use(use.root, target.name(), use.behindSecret || target.record().getSecret()));
+                unseenChange(target, submitted)
+                        .ifPresent(change -> warnings.add(
+                                use.root + " starts to use " + shown + ", which " + change + " without approval"));
+                open.add(new Use(
+                        use.root,
+                        target.name(),
+                        use.behindSecret || target.record().getSecret()));
             }
         }
         return warnings.stream().limit(MAX_LISTED).toList();
@@ -114,7 +122,11 @@ final class ReferenceWarnings {
             stored.head(target).ifPresent(heads::add);
         }
         PermissionSet permissions = context.authorizer().permissions(caller);
-        return heads.stream().filter(head -> head.isLive() && reference.matches(head.name()) && permissions.allows(ConfigPermissions.readPermission(head.name()))).toList();
+        return heads.stream()
+                .filter(head -> head.isLive()
+                        && reference.matches(head.name())
+                        && permissions.allows(ConfigPermissions.readPermission(head.name())))
+                .toList();
     }
 
     private static Optional<String> unseenChange(StoredHead target, long submitted) {

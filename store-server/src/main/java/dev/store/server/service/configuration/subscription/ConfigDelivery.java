@@ -59,8 +59,12 @@ public final class ConfigDelivery extends Subscription {
             SubscriberContext context, Caller caller, ConfigSubscription request, Subscriber stream, Runnable onStop) {
         super(stream);
         ConfigRequests.subscription(request);
-        ConfigSubscriberState made =
-                new ConfigSubscriberState(caller.in(request.getNamespace()), request, name -> context.authorizer().permissions(caller).allows(ConfigPermissions.readPermission(name)), stream::wake, onStop);
+        ConfigSubscriberState made = new ConfigSubscriberState(
+                caller.in(request.getNamespace()),
+                request,
+                name -> context.authorizer().permissions(caller).allows(ConfigPermissions.readPermission(name)),
+                stream::wake,
+                onStop);
         this.context = context;
         this.caller = caller;
         this.filter = context.authorizer().filter(caller, SubscriberContext.SUBSCRIBE);

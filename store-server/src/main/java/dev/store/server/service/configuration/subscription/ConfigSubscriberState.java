@@ -92,7 +92,12 @@ final class ConfigSubscriberState {
      * @param onWork runs on the feed thread when a change is queued
      * @param onStop runs when the node stops
      */
-    ConfigSubscriberState(Caller caller, ConfigSubscription subscription, Predicate<EntryName> mayRead, Runnable onWork, Runnable onStop) {
+    ConfigSubscriberState(
+            Caller caller,
+            ConfigSubscription subscription,
+            Predicate<EntryName> mayRead,
+            Runnable onWork,
+            Runnable onStop) {
         this.mayRead = mayRead;
         this.principal = caller.principal();
         this.namespace = caller.namespace();
@@ -344,7 +349,11 @@ final class ConfigSubscriberState {
                 name,
                 failure.isEmpty()
                         ? new Running(ack.getVersion(), used == null ? "" : ack.getResolution(), atMs, "")
-                        : new Running(before == null ? 0 : before.version, before == null ? "" : before.resolution, atMs, failure));
+                        : new Running(
+                                before == null ? 0 : before.version,
+                                before == null ? "" : before.resolution,
+                                atMs,
+                                failure));
         if (used != null) {
             return used.acknowledged(name, ack, failure, atMs);
         }
@@ -384,9 +393,13 @@ final class ConfigSubscriberState {
         List<ConfigReceipt.Builder> ways = new ArrayList<>(uses.keptStatus(name));
         running.forEach((outer, run) -> {
             if (!run.resolution.isEmpty() && !run.resolution.equals(uses.id(outer))) {
-                long version = ResolutionIds.versions(run.resolution, List.of(name)).getOrDefault(name, 0L);
+                long version =
+                        ResolutionIds.versions(run.resolution, List.of(name)).getOrDefault(name, 0L);
                 if (version != 0 && !uses.isUsedBy(name, outer)) {
-                    ways.add(ConfigReceipt.newBuilder().setSentVersion(version).setRunningVersion(version).setAcknowledgedAtMs(run.atMs));
+                    ways.add(ConfigReceipt.newBuilder()
+                            .setSentVersion(version)
+                            .setRunningVersion(version)
+                            .setAcknowledgedAtMs(run.atMs));
                 }
             }
         });

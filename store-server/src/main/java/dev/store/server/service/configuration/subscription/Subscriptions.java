@@ -170,7 +170,9 @@ public final class Subscriptions implements ConfigView.Listener {
         Set<ConfigSubscriberState> indexed = subscribers(name);
         // Any resolving subscriber may still run a delivery that used the entry.
         Set<ConfigSubscriberState> candidates = new HashSet<>(indexed);
-        all.stream().filter(other -> other.used() != null && other.namespace().equals(name.namespace())).forEach(candidates::add);
+        all.stream()
+                .filter(other -> other.used() != null && other.namespace().equals(name.namespace()))
+                .forEach(candidates::add);
         for (ConfigSubscriberState subscriber : candidates) {
             ConfigReceipt status = subscriber.instance().id().isEmpty()
                     ? null

@@ -246,7 +246,11 @@ final class UsedEntries {
         List<ConfigReceipt.Builder> all = new ArrayList<>();
         outers.forEach((outer, state) -> {
             if (!state.unresolved.isEmpty() && !isUsedBy(used, outer)) {
-                ResolutionIds.versions(state.goodId, List.of(used)).values().forEach(version -> all.add(ConfigReceipt.newBuilder().setSentVersion(version).setFailure(state.unresolved)));
+                ResolutionIds.versions(state.goodId, List.of(used))
+                        .values()
+                        .forEach(version -> all.add(ConfigReceipt.newBuilder()
+                                .setSentVersion(version)
+                                .setFailure(state.unresolved)));
             }
         });
         return all;

@@ -356,7 +356,9 @@ class PlanTest extends OneNode {
         Planned plan = plan(many("1", Map.of("a/app", "p: ${z/db:p}\nuser: new", "z/db", "p: new")));
 
         assertThat(plan.steps()).hasSize(2);
-        assertThat(plan.steps().get(0).getDraftsList()).extracting(draft -> draft.getKey().getGroup()).contains("a", "z");
+        assertThat(plan.steps().get(0).getDraftsList())
+                .extracting(draft -> draft.getKey().getGroup())
+                .contains("a", "z");
     }
 
     @Test
@@ -365,12 +367,16 @@ class PlanTest extends OneNode {
                 "spring/shop.yml", "spring.config.import: 'store:o/${region:eu}.yml'",
                 "spring/web.yml", "spring.config.import: '${location:store:p/a.yml}'");
         Map<String, String> all = with(kept, Map.of("o/eu.yml", "a: 1", "o/us.yml", "a: 1", "p/a.yml", "a: 1"));
-        assertThat(apply(with(all, Map.of("o/notes.txt", "1", "p/b.yml", "a: 1"))).summary().getWarningsList()).isEmpty();
+        assertThat(apply(with(all, Map.of("o/notes.txt", "1", "p/b.yml", "a: 1")))
+                        .summary()
+                        .getWarningsList())
+                .isEmpty();
 
         for (String needed : List.of("o/eu.yml", "o/us.yml", "p/a.yml")) {
             Map<String, String> rest = new HashMap<>(all);
             rest.remove(needed);
-            assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(rest))).hasMessageContaining(needed);
+            assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(rest)))
+                    .hasMessageContaining(needed);
         }
         assertThat(apply(all).summary().getWarningsList()).isEmpty();
     }
@@ -384,10 +390,14 @@ class PlanTest extends OneNode {
         apply(good);
 
         for (String entry : List.of("o/shop.yml", "o/application.yml", "spring/extra-prod.yml", "spring/shop.yml")) {
-            assertThat(refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> plan(with(good, Map.of(entry, "spring.profiles: x")))))
+            assertThat(refused(
+                            ErrorCode.PLACEHOLDER_UNRESOLVED,
+                            () -> plan(with(good, Map.of(entry, "spring.profiles: x")))))
                     .hasMessageContaining(entry + " cannot be loaded by Spring");
         }
-        assertThat(plan(with(good, Map.of("spring/new.yml", "spring.profiles: x", "p/a.yml", "spring.profiles: x"))).summary().getWarningsList())
+        assertThat(plan(with(good, Map.of("spring/new.yml", "spring.profiles: x", "p/a.yml", "spring.profiles: x")))
+                        .summary()
+                        .getWarningsList())
                 .singleElement()
                 .asString()
                 .startsWith("spring/new.yml cannot be loaded");

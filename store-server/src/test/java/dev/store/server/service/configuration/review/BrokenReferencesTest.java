@@ -324,10 +324,16 @@ class BrokenReferencesTest extends ReferringNode {
 
     @Test
     void aHiddenSecretInAnImportLeadsToNoInventedTarget() {
-        publish("root", yaml("o/x.yml", "a: 1"), yaml(DB, "location: store:o/x.yml").setSecret(true));
+        publish(
+                "root",
+                yaml("o/x.yml", "a: 1"),
+                yaml(DB, "location: store:o/x.yml").setSecret(true));
 
-        assertThat(publish("carol", yaml("spring/shop.yml", "spring.config.import: \"${vault/db:location}\""))).isEmpty();
-        assertThat(references("carol", "spring/shop.yml").getUsesList()).extracting(ConfigReference::getGroup).containsExactly("vault", "*");
+        assertThat(publish("carol", yaml("spring/shop.yml", "spring.config.import: \"${vault/db:location}\"")))
+                .isEmpty();
+        assertThat(references("carol", "spring/shop.yml").getUsesList())
+                .extracting(ConfigReference::getGroup)
+                .containsExactly("vault", "*");
     }
 
     @Test
@@ -336,7 +342,12 @@ class BrokenReferencesTest extends ReferringNode {
         startCanary(yaml(DB, "{user: a, token: b}"));
         startCanary(yaml("pay/app", USES_TOKEN));
 
-        assertThat(subjects(config("root").abortGray(ConfigEndGrayRequest.newBuilder().setNamespace(namespace).setKey(key(DB)).build()).getWarningsList()))
+        assertThat(subjects(config("root")
+                        .abortGray(ConfigEndGrayRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .setKey(key(DB))
+                                .build())
+                        .getWarningsList()))
                 .containsExactly("the canary version of pay/app");
     }
 }

@@ -231,14 +231,19 @@ class PlanApprovalTest extends OneReviewNode {
                 "names/db", "user: " + value,
                 "team/shop.yml", "a: " + value,
                 "pay/app", "p: ${vault/db:password}\nhost: " + value,
-                "spring/shop.yml", "{spring.config.import: 'store:team/', u: '${names/db:user}', p: '${vault/db:password}'}",
+                "spring/shop.yml",
+                        "{spring.config.import: 'store:team/', u: '${names/db:user}', p: '${vault/db:password}'}",
                 "web/a", "unrelated: " + value);
         PlanCalls.apply(config("alice"), pruning(namespace, source(commit.apply("old"))));
         require(ruled);
 
         Planned plan = plan("alice", commit.apply("new"));
 
-        assertThat(plan.summary().getStepsList()).extracting(ConfigPlanStep::getNeedsApproval).containsExactly(false, true);
-        assertThat(plan.steps().get(0).getDraftsList()).extracting(draft -> draft.getKey().getGroup()).containsExactly("web");
+        assertThat(plan.summary().getStepsList())
+                .extracting(ConfigPlanStep::getNeedsApproval)
+                .containsExactly(false, true);
+        assertThat(plan.steps().get(0).getDraftsList())
+                .extracting(draft -> draft.getKey().getGroup())
+                .containsExactly("web");
     }
 }

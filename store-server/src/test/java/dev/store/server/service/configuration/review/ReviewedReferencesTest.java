@@ -192,7 +192,10 @@ class ReviewedReferencesTest extends ReferringNode {
     void aRuleCoversAnImportHoweverItIsSpelled() {
         publish(
                 "carol",
-                typed("spring/a.properties", ConfigType.CONFIG_TYPE_PROPERTIES, "sp\\\n ring.config.im\\\n  port=optional:store:o/a.yml"),
+                typed(
+                        "spring/a.properties",
+                        ConfigType.CONFIG_TYPE_PROPERTIES,
+                        "sp\\\n ring.config.im\\\n  port=optional:store:o/a.yml"),
                 yaml("spring/b.yml", "spring.config.import: '$${a/b:optional:store:o/b.yml}'"),
                 yaml("spring/c.yml", "spring.config.im port: optional:store:o/c.yml"),
                 yaml("spring/d.yml", "{rest: 'ional:store:o/d.yml', spring.config.import: 'opt${rest}'}"),
@@ -205,10 +208,22 @@ class ReviewedReferencesTest extends ReferringNode {
 
     @Test
     void theApproverIsToldOfACanaryAndOfALaterChangeOfANewTarget() {
-        publish("carol", yaml("v/a", "a: ${v/deep:a}"), yaml("v/deep", "a: 1"), yaml("v/b", "b: 1"), yaml("v/c", "c: 1"));
+        publish(
+                "carol",
+                yaml("v/a", "a: ${v/deep:a}"),
+                yaml("v/deep", "a: 1"),
+                yaml("v/b", "b: 1"),
+                yaml("v/c", "c: 1"));
         requireWithReferences("pay");
-        config("carol").startGray(ConfigStartGrayRequest.newBuilder().setNamespace(namespace).setDraft(yaml("v/deep", "a: 999")).setRule(HALF).build());
-        long id = submit("alice", ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "x: ${v/a:a} ${v/b:b} ${v/c:c}"))));
+        config("carol")
+                .startGray(ConfigStartGrayRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setDraft(yaml("v/deep", "a: 999"))
+                        .setRule(HALF)
+                        .build());
+        long id = submit(
+                "alice",
+                ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "x: ${v/a:a} ${v/b:b} ${v/c:c}"))));
         publish("carol", yaml("v/b", "b: 999"));
         List<String> expected = List.of(
                 "pay/app starts to use v/b, which was changed after the submission without approval",
