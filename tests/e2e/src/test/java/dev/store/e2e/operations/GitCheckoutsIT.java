@@ -153,6 +153,7 @@ class GitCheckoutsIT {
         write("repo/pay/a", "1");
         write("repo/web/db", "1");
         write("repo/web/old", "1");
+        write("repo/web/kept", "1");
         write("repo/.gitattributes", "web/db export-ignore\n");
         script(
                 "cd repo; ln -s pay eu; commit; git archive -o ../all.zip HEAD; git clone -q -c core.symlinks=false . ../flat");
