@@ -52,6 +52,7 @@ test("a directory is compared and promoted, and the files that are skipped are n
     const refused = [
         [{ "manifest.json": '{"entries": [{"file": "a/b", "secrit": true}]}' }, 'unknown field "secrit"'],
         [{ "a/b.txt": Buffer.from([0xe9]) }, "a/b.txt: not UTF-8"],
+        [{ "a/ca.pem": "version https://git-lfs.github.com/spec/v1\noid sha256:00\n" }, "a/ca.pem: a Git LFS pointer"],
         [{ "a/b.c": "1", "a/b/c": "2" }, "a second file for the entry a/b.c"],
         [{ ".gitignore": "/a**/b", "a/b": "1" }, ".gitignore: cannot read line 1. Use store config apply"],
         [{ ".metadata.yml": "metadata: []", "a/b": "1" }, "Nacos. Use: store config apply"],

@@ -17,6 +17,7 @@ const PROPERTY_FILE = /^(.+)\.(?:ya?ml|properties)$/s;
 const SHARED_FILE = /^application(-[^/]+)?\.(ya?ml|properties)$/;
 /** The entries that Nacos keeps encrypted, and exports decrypted. */
 const ENCRYPTED = /(^|\/)(DEFAULT_GROUP\/cipher|cipher-([aA][eE][sS]|[kK][mM][sS]|[sS][mM]4))-[^/]+$/;
+const LFS_POINTER = "version https://git-lfs.github.com/spec/v1";
 const IGNORED = "It matches an ignore rule of git. If git tracks it anyway, use store config apply";
 
 /** @param {File[]} chosen the files of an `<input webkitdirectory>` */
@@ -150,6 +151,10 @@ export class Directory {
             if (!this.entries.has(name)) this.entries.set(name, { draft });
             return;
         }
+        // An export lists its files, and is read whatever they hold.
+        const pointer = String.fromCharCode(...bytes.subarray(0, LFS_POINTER.length)) === LFS_POINTER;
+        if (pointer && (!declared || this.#files.has(".gitattributes")))
+            throw new Error(`${path}: a Git LFS pointer. Run git lfs pull.`);
         if (this.entries.get(name)?.content !== undefined)
             throw new Error(`${path}: a second file for the entry ${name}.`);
         this.entries.set(name, { draft, content: contentOf(path, bytes, MAX_CONTENT_BYTES) });
