@@ -18,8 +18,8 @@ enum RetryPolicy {
 
     boolean retries(ErrorCode code) {
         return switch (this) {
-            case READ, EXACTLY_ONCE -> code.retryable();
-            case ONCE -> code.retryable() && code.outcome() == ErrorCode.Outcome.DEFINITE;
+            case READ, EXACTLY_ONCE -> RetryTable.CALL.retries(code);
+            case ONCE -> RetryTable.CALL.retries(code) && code.outcome() == ErrorCode.Outcome.DEFINITE;
             case NEVER -> false;
         };
     }
