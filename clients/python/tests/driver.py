@@ -180,6 +180,9 @@ class Driver:
         leaders = await self.call(self.client.observe, name)
         self.follow(id, leaders, lambda leader: ["leader", leader.value] if leader else ["leader"])
 
+    async def do_stale(self, id, target):
+        return [str(self.resources[target].stale).lower()]
+
     async def do_close(self, id, target):
         await self.call(self.resources[target].close)
 

@@ -79,6 +79,11 @@ class BaseHandle:
         """The reason for which the resource was lost or has stopped for good; otherwise None."""
         return self._resource.error
 
+    @property
+    def stale(self) -> bool:
+        """True while the resource is not known to be current, as during an outage or after a start from the cache."""
+        return self._resource.stale
+
     def _ended(self) -> bool:
         self._resource.check_process()
         return self._resource.ended

@@ -253,7 +253,7 @@ class Client(_base.BaseClient):
         """Opens a channel to a reachable member, for a generated stub. Pass `metadata()` to each call, and close it."""
         session = self._session()
         session.call_blocking(PING, Empty())
-        return cast(grpc.Channel, open_channel(grpc, self._settings, session.members.pick().address))
+        return cast(grpc.Channel, open_channel(grpc, self._settings, session.members.pick().endpoint))
 
     def close(self) -> None:
         """Closes everything that this process has opened with the client, and then its connections."""

@@ -11,7 +11,7 @@ from pathlib import Path
 from google.protobuf.message import DecodeError, Message
 
 from ._connection import R
-from ._session import log
+from ._errors import log
 from ._settings import FilePath
 
 # How long a subscription waits for the cluster before it starts from its cache.

@@ -2,18 +2,21 @@
 
 import asyncio
 import os
-import random
 import threading
 import time
 from collections import OrderedDict
 from collections.abc import AsyncIterator, Callable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, closing
 from typing import Any
 
-from ._connection import PING, Connection, Method, R
-from ._errors import FINAL, RETRYABLE, TRANSPORT, UNKNOWN, StoreError
+from ._certificate import Certificate
+from ._connection import PING, Connection, Method, R, Requests, Stream
+from ._errors import FINAL, TRANSPORT, UNKNOWN, MovedError, StoreError
 from ._members import LONGEST_WAIT_SECONDS, Members
+from ._monitor import HEAD_START_SECONDS
+from ._retries import action, backoff, is_transient, requested_delay
 from ._settings import DAY, Metadata, Settings, check_range
+from ._threads import Attempts
 from .v1.common_pb2 import OperationId
 
 _MAX_REQUEST_BYTES = 1536 << 10
@@ -25,17 +28,17 @@ _MIN_REMAINING_SECONDS = 0.05
 # gRPC does not tell whether a failed request was sent. A write therefore follows a ping, unless the member has
 # responded within this time. If the ping fails, the write was certainly not applied.
 _FRESH_SECONDS = 0.1
-
-# Independent of the application's seed, and different in each forked worker.
-jitter = random.SystemRandom()
-
-
-def backoff(failures: int, longest: float) -> float:
-    return min(longest, 0.025 * (1 << min(failures, 10))) * jitter.uniform(0.5, 1)
+# The range of the time after which the client looks for another connection if a call's own is silent.
+_MIN_PATIENCE_SECONDS, _MAX_PATIENCE_SECONDS = 0.5, 5.0
 
 
 def _no_wait() -> float:
     return 0
+
+
+def _patience(timeout: float, attempt_limit: float = DAY) -> float:
+    """The time until the Monitor pings. A renewal's attempt is a fifth of the TTL, so it gets a tenth of the TTL."""
+    return max(_MIN_PATIENCE_SECONDS, min(timeout / 3, attempt_limit / 2, _MAX_PATIENCE_SECONDS)) - HEAD_START_SECONDS
 
 
 def encode(request: Any) -> bytes:
@@ -74,9 +77,9 @@ class _Sequencer:
 class Calls:
     """Runs calls on the caller's own thread or event loop. Thread-safe."""
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, on_connect: Callable[[], None]) -> None:
         self.settings = settings
-        self.members = Members(settings)
+        self.members = Members(settings, on_connect)
         self.sequencer = _Sequencer()
         # The revision of this client's latest write. Its subscriptions start no earlier.
         self.written_revision = 0
@@ -87,7 +90,7 @@ class Calls:
             while True:
                 try:
                     connection, step, payload, seconds = retry.next_step()
-                    response: R = connection.call_blocking(step, payload, seconds, retry.metadata)
+                    response: R = connection.call_blocking(step, payload, seconds, retry.metadata, retry.due)
                     if retry.succeeded(response):
                         return response
                 except StoreError as error:
@@ -109,7 +112,7 @@ class Calls:
             while True:
                 try:
                     connection, step, payload, seconds = retry.next_step()
-                    response: R = await connection.call(step, payload, seconds, retry.metadata)
+                    response: R = await connection.call(step, payload, seconds, retry.metadata, retry.due)
                     if retry.succeeded(response):
                         return response
                 except StoreError as error:
@@ -117,29 +120,81 @@ class Calls:
         finally:
             retry.end()
 
+    async def renew(self, method: Method[R], request: Any, attempt: float, max_wait: Callable[[], float]) -> R:
+        """Sends a renewal or a heartbeat. It moves on after each `attempt`, but still accepts a late response."""
+        retry = _Retry(self, method, request, 3 * attempt, attempt, max_wait)
+        retry.attempt_seconds = attempt
+        attempts: Attempts[R] = Attempts()
+        try:
+            while True:
+                try:
+                    connection, step, payload, seconds = retry.next_step()
+                    call = connection.call(step, payload, seconds + 2 * attempt, retry.metadata, retry.due)
+                    if (response := await attempts.add(call, asyncio.sleep(seconds))) is not None:
+                        return response
+                    raise StoreError("DEADLINE_EXCEEDED", f"{connection.endpoint}: no response in time")
+                except StoreError as error:
+                    await asyncio.sleep(retry.failed(error))
+        finally:
+            attempts.cancel()
+            retry.end()
+
     def attempt_seconds(self, timeout: float, limit: float) -> float:
-        """The timeout of one attempt. It leaves time for other members, in case this one hangs."""
-        members = len(self.settings.endpoints)
-        return timeout if members == 1 else min(limit, max(0.5, timeout / min(3, members)))
+        """The timeout of one attempt, which leaves each further endpoint a share.
+
+        The Monitor ends an attempt earlier if its connection is silent and another one responds.
+        """
+        shares = min(3, len(self.settings.endpoints))
+        return min(limit, max(0.5, timeout / shares)) if shares > 1 else timeout
+
+    def due(self, connection: Connection) -> float:
+        """The time at which a stream that has just been opened on the connection should have responded."""
+        wait = self.members.wait_seconds(connection, LONGEST_WAIT_SECONDS)
+        return time.monotonic() + max(wait, _patience(self.settings.timeout))
 
     @asynccontextmanager
-    async def attempt(self) -> AsyncIterator[Connection]:
-        """Provides a member that has just responded, for a stream or a lock wait, and records its failure."""
-        connection = self.members.pick()
+    async def attempt(self, long_lived: bool) -> AsyncIterator[tuple[Connection, Metadata]]:
+        """Provides a connection that has just responded and the token, for a stream or a lock wait.
+
+        Records a failure, and raises MovedError instead if the cause has already been replaced.
+        """
+        connection, token = self.members.pick(long_lived), self.settings.token.metadata(0)
         try:
             wait = self.members.wait_seconds(connection, LONGEST_WAIT_SECONDS)
-            await connection.call(PING, b"", max(wait, self.attempt_seconds(self.settings.timeout, 3)), ())
-            yield connection
+            timeout = max(wait, self.attempt_seconds(self.settings.timeout, 3))
+            await connection.call(PING, b"", timeout, (), self.due(connection))
+            yield connection, token
+        except MovedError:
+            raise
         except StoreError as error:
+            closed = error.code in TRANSPORT and (connection.outdated or connection.forked)
+            if closed or self.renewed(error, connection, token):
+                raise MovedError from None
             self.members.failed(connection, error, LONGEST_WAIT_SECONDS)
             raise
+
+    @asynccontextmanager
+    async def stream(self, method: Method[R], requests: Requests) -> AsyncIterator[tuple[Connection, Stream[R]]]:
+        async with self.attempt(method.long_lived) as (connection, token):
+            with closing(connection.stream(method, requests, token)) as stream:
+                stream.expect(self.due(connection))
+                yield connection, stream
+
+    def renewed(self, error: StoreError, connection: Connection, token: Metadata) -> bool:
+        """Whether the error is the refusal of a credential that has since been replaced."""
+        return action(error.code) == "renewed" and (
+            self.members.credential_replaced(connection) or self.settings.token.metadata(0) != token
+        )
 
 
 class _Retry:
     """The retry state of one call. It does no network I/O, so blocking and asyncio calls share it."""
 
     metadata: Metadata = ()
+    due = 0.0
+    # The credentials of the latest attempt. Members recognize an operation id only from the same caller.
     _token: Metadata = ()
+    _certificate: Certificate | None = None
     # The connection of the step in flight; None if the step failed before it was started.
     _connection: Connection | None = None
     _pinging = False
@@ -170,7 +225,8 @@ class _Retry:
         self._request = request
         self._max_wait = max_wait
         self._deadline = time.monotonic() + timeout
-        self._attempt_seconds = calls.attempt_seconds(timeout, limit)
+        self.attempt_seconds = calls.attempt_seconds(timeout, limit)
+        self._patience = _patience(timeout, limit)
 
     def next_step(self) -> tuple[Connection, Method[Any], bytes, float]:
         """Returns the connection, method, request and timeout of the next gRPC call."""
@@ -183,13 +239,18 @@ class _Retry:
         now = time.monotonic()
         wait = calls.members.wait_seconds(connection, self._max_wait())
         self._waiting = wait > 0
-        seconds = max(wait, min(self._attempt_seconds, self._deadline - now))
+        seconds = max(wait, min(self.attempt_seconds, self._deadline - now))
+        self.due = now + max(wait, self._patience)
         self._pinging = write and connection is not self._pinged and now - connection.responded_at > _FRESH_SECONDS
         if self._pinging:
             self.metadata = ()
             return connection, PING, b"", seconds
-        if not self._maybe_applied:  # Members do not recognize the operation id under a token with other roles.
-            self._token = calls.settings.token.metadata()
+        certificate = connection.credentials.tls.certificate
+        if not self._maybe_applied:
+            self._token, self._certificate = calls.settings.token.metadata(), certificate
+        elif not self._token and certificate and self._certificate and certificate.names != self._certificate.names:
+            self._connection = None
+            raise StoreError("UNAUTHENTICATED", "the client certificate was replaced with one for another identity")
         self.metadata = self._token
         return connection, self._method, payload, seconds
 
@@ -207,22 +268,26 @@ class _Retry:
         settings = self._calls.settings
         self._failures += 1
         self._pinged = None
-        if self._connection:
-            self._calls.members.failed(self._connection, error, self._max_wait())
+        renewed = False
+        if connection := self._connection:
+            self._calls.members.failed(connection, error, self._max_wait())
+            # A write that may have been applied keeps its token, so only a renewed certificate can help it.
+            token = settings.token.metadata(0) if self._maybe_applied else self.metadata
+            renewed = self._calls.renewed(error, connection, token)
+            if connection.outdated:
+                self._patience *= 3  # The call's own response may have delayed the ping, on a slow network.
             self._maybe_applied |= self._method.write and not self._pinging and error.code in UNKNOWN
         if error.code != "DEADLINE_EXCEEDED" and not (self._cause and "refused" in error.message):
             self._cause = error
         if self._waiting and error.code == "DEADLINE_EXCEEDED":
             # The next member gets an attempt at once, because little of the TTL is left.
-            self._deadline = max(self._deadline, time.monotonic() + self._attempt_seconds)
+            self._deadline = max(self._deadline, time.monotonic() + self.attempt_seconds)
             self._failures = 1
         retries = self._failures - len(settings.endpoints)
         delay = 0.0 if retries < 0 and error.code != "OVERLOADED" else backoff(max(0, retries), 0.5)
-        if (requested := error.details.get("retry_after_ms", "")).isdecimal():
-            delay = max(delay, float(requested) / 1000)
-        new_token = error.code == "UNAUTHENTICATED" and settings.token.metadata(0) != self.metadata
+        delay = max(delay, requested_delay(error))
         in_time = time.monotonic() + delay + _MIN_REMAINING_SECONDS < self._deadline
-        if in_time and (error.code in RETRYABLE or (new_token and not self._maybe_applied)):
+        if in_time and (renewed or is_transient(error)):
             return delay
         raise self._final(error) from None
 

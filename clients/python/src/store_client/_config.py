@@ -8,10 +8,10 @@ from functools import partial
 from typing import NamedTuple
 
 from ._cache import FALLBACK_SECONDS, CacheFile
-from ._calls import jitter
 from ._connection import Method
 from ._errors import StoreError
 from ._listener import Callback
+from ._retries import jitter
 from ._session import Resource, Session
 from ._settings import FilePath
 from ._subscriptions import Subscription
@@ -65,7 +65,7 @@ class ConfigSubscriber(Resource):
     and later resumes after the last queued version.
     """
 
-    outlasts_refusal = True
+    kind = "subscription"
 
     def __init__(self, session: Session, group: str, name: str, callback: Callback, options: Options) -> None:
         instance, labels, cache, self._cache_secrets, self._resolve = options
@@ -133,7 +133,7 @@ class ConfigSubscriber(Resource):
         message = update.config
         if self._resolve and not message.resolved:
             raise StoreError("NOT_READY", "the member is too old to resolve placeholders in a subscription; upgrade it")
-        self.connected()
+        self.connected(current=message.in_step)
         self._revision = max(self._revision, message.header.revision)
         self._ack_delay = min(message.ack_delay_ms / 1000, 1)
         for change in message.changes:
@@ -159,7 +159,7 @@ class ConfigSubscriber(Resource):
     async def _deliver(self, saved: pb.ConfigEntry | None) -> None:
         if saved is not None and not await self.changed.wait(lambda: self._queue, FALLBACK_SECONDS):
             self.warn("starts from its cache", "no member has responded")
-            self.connected()
+            self.connected(current=False)
             await self._apply(saved, cached=True)
             self.set_ready()
         while True:

@@ -1,4 +1,4 @@
-"""The transport to one member: unary calls and streams, without retries.
+"""One connection: unary calls and streams, without retries.
 
 Everything uses gRPC's thread-based channels. Those of grpc.aio belong to one event loop, and do not survive a fork.
 """
@@ -17,13 +17,15 @@ import grpc
 from google.protobuf.empty_pb2 import Empty
 from google.protobuf.message import Message
 
-from ._errors import StoreError
+from ._addresses import Addresses, is_literal
+from ._errors import MovedError, StoreError
 from ._process import Process
-from ._settings import Metadata, Settings
+from ._settings import Metadata, Settings, Tls
 from ._status import translate
 from ._threads import Signal, wake
 
 R = TypeVar("R", bound=Message)
+Requests = queue.SimpleQueue[bytes | None]
 
 _OPTIONS = {
     # Only this client knows which retries are safe.
@@ -59,15 +61,16 @@ class Method(Generic[R]):
 PING = Method("/grpc.health.v1.Health/Check", Empty)
 
 
-def open_channel(api: Any, settings: Settings, address: str) -> Any:
-    """Creates a channel with `api`, which is the module grpc or grpc.aio."""
+def open_channel(api: Any, settings: Settings, endpoint: str, target: str = "", tls: Tls | None = None) -> Any:
+    """Creates a channel with `api`, which is the module grpc or grpc.aio. A `target` has the endpoint's addresses."""
     options: list[tuple[str, int | str]] = list(_OPTIONS.items())
+    if name := settings.server_name or (target and endpoint.rpartition(":")[0]):
+        options.append(("grpc.ssl_target_name_override" if settings.tls else "grpc.default_authority", name))
+    target = target or f"dns:///{endpoint}"
     if not settings.tls:
-        return api.insecure_channel(f"dns:///{address}", options)
-    if settings.server_name:
-        options.append(("grpc.ssl_target_name_override", settings.server_name))
-    credentials = grpc.ssl_channel_credentials(*settings.pems())
-    return api.secure_channel(f"dns:///{address}", credentials, options)
+        return api.insecure_channel(target, options)
+    ca, key, chain, _ = tls or settings.credentials().tls
+    return api.secure_channel(target, grpc.ssl_channel_credentials(ca, key, chain), options)
 
 
 def _settle(result: asyncio.Future[bytes], outcome: bytes | Exception) -> None:
@@ -79,47 +82,96 @@ def _settle(result: asyncio.Future[bytes], outcome: bytes | Exception) -> None:
         result.set_result(outcome)
 
 
-class Connection:
-    """The channels to one member. Thread-safe. Once `retired` is set, the client replaces it with a new one."""
+class Use:
+    """A call or a stream in flight. The Monitor checks its connection if that is still silent at the time `due`."""
 
-    def __init__(self, process: Process, settings: Settings, address: str) -> None:
+    _pause = 1.0
+
+    def __init__(self, due: float) -> None:
+        self.due = due
+
+    def postpone(self, now: float) -> None:
+        """A wait for a lock is silent for hours, so the checks become rarer."""
+        self._pause = min(2 * self._pause, 8)
+        self.due = now + self._pause
+
+
+class Connection:
+    """One channel. Thread-safe. Once `retired` is set, the client replaces it with a new one."""
+
+    def __init__(self, process: Process, settings: Settings, addresses: Addresses, long_lived: bool) -> None:
         self.process = process
-        self.address = address
-        self.responded_at = -math.inf
+        self.endpoint = addresses.endpoint
+        self.long_lived = long_lived
+        self.credentials = settings.credentials()
+        self.uses: set[Use] = set()
+        self.changed = Signal()
+        self.opened_at = time.monotonic()
+        self.responded_at = self.suspected_at = -math.inf
+        self.failed = False  # A call has failed in a way that another member might not.
+        self.silent = False  # A ping is overdue.
+        self.outdated = False  # A newer connection has responded, to which the streams must move.
+        self.forked = False  # It was closed for a fork, which says nothing about its member.
         self.retired: str | None = None
         self._settings = settings
-        # Long-lived calls get a socket of their own, so that they cannot use up the member's limit of streams for
-        # heartbeats and requests. The key is `Method.long_lived`.
-        self._channels = {False: open_channel(grpc, settings, address)}
+        self._addresses = addresses
+        # The result of the name's lookup: None until it has one, and empty if the endpoint is no name.
+        self._found: list[str] | None = [] if is_literal(self.endpoint) else None
+        self._unknown_name = ""
+        self._channel: Any = None
         self._callables: dict[object, Any] = {}
         # The reader thread runs one call at a time. Its lock is held from the submission of a call to its end.
         self._reads: queue.SimpleQueue[tuple[asyncio.Future[bytes], tuple[Any, ...]] | None] = queue.SimpleQueue()
         self._reader_busy = threading.Lock()
         self._reader_started = False
-        process.grpc_started()
         process.connection_closers.add(self.close)
+        if self._found is None:
+            process.start_thread(self._look_up)
 
-    def _channel(self, method: Method[R]) -> Any:
-        if method.long_lived not in self._channels:
-            with self.process.lock:
-                self._check_open()
-                self._channels[True] = open_channel(grpc, self._settings, self.address)
+    def _look_up(self) -> None:
+        try:
+            self._found = self._addresses.look_up()
+        except (OSError, UnicodeError) as error:
+            self._unknown_name = f"{self.endpoint}: the host name is unknown; check STORE_ENDPOINTS ({error})"
+        self.changed.notify()
+
+    def _looked_up(self) -> bool:
+        return self._found is not None or bool(self._unknown_name or self.retired)
+
+    def avoid_address(self) -> None:
+        if self._found:
+            self._addresses.failed(self._found[0])
+
+    def _open(self) -> None:
+        with self.process.lock:
+            if self._channel is None and self._found is not None and not self.retired:
+                target = self._addresses.target(self._found) if self._found else ""
+                self._channel = open_channel(grpc, self._settings, self.endpoint, target, self.credentials.tls)
+                self.process.grpc_started()
                 if self.retired:  # A concurrent close may have missed the new channel.
-                    self._channels[True].close()
-        return self._channels[method.long_lived]
-
-    def _check_open(self) -> None:
-        if self.retired:
-            raise StoreError("UNREACHABLE", self.retired)
+                    self._channel.close()
+        if self._channel is None:
+            slow = f"{self.endpoint}: the lookup of the host name has not finished in time"
+            raise StoreError("UNREACHABLE", self.retired or self._unknown_name or slow)
 
     def _unary(self, method: Method[R]) -> Any:
         found = self._callables.get(method)
         if found is None:
-            found = self._callables[method] = self._channel(method).unary_unary(method.path)
+            found = self._callables[method] = self._channel.unary_unary(method.path)
         return found
 
-    def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
-        return method.parse(self._exchange(method, request, timeout, metadata))
+    def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float) -> R:
+        use = Use(due)
+        try:
+            self.uses.add(use)
+            if self._channel is None:
+                started = time.monotonic()
+                self.changed.block(self._looked_up, timeout)
+                self._open()
+                timeout -= time.monotonic() - started
+            return method.parse(self._exchange(method, request, timeout, metadata))
+        finally:
+            self.uses.discard(use)
 
     def _exchange(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> bytes:
         try:
@@ -129,9 +181,24 @@ class Connection:
         self.responded_at = time.monotonic()
         return response
 
-    async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> R:
-        if not method.write and not method.long_lived and self._reader_busy.acquire(blocking=False):
-            return method.parse(await self._call_on_reader(method, request, timeout, metadata))
+    async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float | None) -> R:
+        """A call without `due` does not keep the connection open."""
+        use = Use(due or math.inf)
+        try:
+            if due:
+                self.uses.add(use)
+            if self._channel is None:
+                started = time.monotonic()
+                await self.changed.wait(self._looked_up, timeout)
+                self._open()
+                timeout -= time.monotonic() - started
+            if not method.write and not self.long_lived and self._reader_busy.acquire(blocking=False):
+                return method.parse(await self._call_on_reader(method, request, timeout, metadata))
+            return method.parse(await self._call_in_background(method, request, timeout, metadata))
+        finally:
+            self.uses.discard(use)
+
+    async def _call_in_background(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> bytes:
         done = asyncio.get_running_loop().create_future()
         try:
             call = self._unary(method).future(request, timeout, metadata)
@@ -141,11 +208,11 @@ class Connection:
             except asyncio.CancelledError:
                 call.cancel()
                 raise
-            response = call.result()
+            response: bytes = call.result()
         except (grpc.RpcError, ValueError) as error:
             raise self.translate(error) from None
         self.responded_at = time.monotonic()
-        return method.parse(response)
+        return response
 
     def _call_on_reader(self, *call: Any) -> asyncio.Future[bytes]:
         """Avoids the thread that gRPC starts for a lone asynchronous call, which adds half to the cost of a read.
@@ -175,10 +242,10 @@ class Connection:
             except RuntimeError:  # The loop is closed.
                 continue
 
-    def stream(self, method: Method[R], requests: "queue.SimpleQueue[bytes | None]", metadata: Metadata) -> "Stream[R]":
-        """Opens a stream that sends the requests in the queue, until it finds None."""
+    def stream(self, method: Method[R], requests: Requests, metadata: Metadata) -> "Stream[R]":
+        """Opens a stream that sends the requests in the queue, until it finds None. A call must come first."""
         try:
-            start = self._channel(method).stream_stream(method.path)
+            start = self._channel.stream_stream(method.path)
             return Stream(self, method, start(iter(requests.get, None), metadata=metadata), requests)
         except (grpc.RpcError, ValueError) as error:
             raise self.translate(error) from None
@@ -191,36 +258,58 @@ class Connection:
             return StoreError("UNREACHABLE", self.retired)  # gRPC refuses to start a call on a closed channel.
         if self.retired and error.code() == grpc.StatusCode.CANCELLED:
             return StoreError("CONNECTION_LOST" if responded else "UNREACHABLE", self.retired)
-        return translate(error, self.address, tls=self._settings.tls, responded=responded)
+        settings = self._settings
+        certificate = self.credentials.tls.certificate
+        if certificate and certificate.ed25519 and "NO_COMMON_SIGNATURE_ALGORITHMS" in (error.details() or ""):
+            cause = f"grpcio {grpc.__version__} cannot sign with the Ed25519 key of the client certificate (STORE_CERT)"
+            return StoreError("UNAUTHENTICATED", f"{cause}; use an ECDSA or RSA key")
+        hint = settings.certificate_problem(self.credentials.tls)
+        result = translate(error, self.endpoint, tls=settings.tls, responded=responded, hint=hint)
+        if result.code == "UNAUTHENTICATED":
+            return StoreError(result.code, f"{result.message}; the client sent {settings.credential_name()}")
+        return result
 
-    def close(self) -> None:
+    def outdate(self) -> None:
+        self.outdated = True
+        self.changed.notify()
+
+    def retire(self, reason: str) -> None:
+        """Closes the connection without blocking."""
+        self.retired = self.retired or reason
+        self.process.start_thread(self.close)
+
+    def close(self, forked: bool = False) -> None:
         """Fails all calls and streams in flight. It may block briefly."""
-        self.retired = self.retired or f"{self.address}: the client closed the connection"
+        self.forked = self.forked or forked
+        self.retired = self.retired or f"{self.endpoint}: the client closed the connection"
         self._reads.put(None)
-        for channel in list(self._channels.values()):
-            channel.close()
+        if self._channel is not None:
+            self._channel.close()
+        self.changed.notify()
         self.process.connection_closers.discard(self.close)
 
 
 class Stream(Generic[R]):
     """A stream. Its thread reads one response ahead, so flow control makes the member wait for the reader."""
 
-    def __init__(
-        self, connection: Connection, method: Method[R], call: Any, requests: "queue.SimpleQueue[bytes | None]"
-    ) -> None:
+    def __init__(self, connection: Connection, method: Method[R], call: Any, requests: Requests) -> None:
         self._connection = connection
         self._method = method
         self._call = call
         self._requests = requests
         self._received: deque[bytes | StoreError] = deque()
         self._changed = Signal()
+        self._use = Use(math.inf)
+        connection.uses.add(self._use)
+        connection.changed.add(self._changed.notify)
         call.add_callback(self._changed.notify)
         connection.process.start_thread(self._receive)
 
     def _receive(self) -> None:
-        end = StoreError("CONNECTION_LOST", f"{self._connection.address}: the member closed the stream")
+        end = StoreError("CONNECTION_LOST", f"{self._connection.endpoint}: the member closed the stream")
         try:
             for response in self._call:
+                self._use.due = math.inf
                 self._received.append(response)
                 self._changed.notify()
                 self._changed.block(lambda: not self._received or self._call.done())
@@ -231,10 +320,22 @@ class Stream(Generic[R]):
             self._received.append(end)
             self._changed.notify()
 
+    @property
+    def broken(self) -> bool:
+        """Whether the stream has failed, even if some of its responses are unread."""
+        return bool(self._call.done()) and not self._connection.outdated
+
+    def expect(self, due: float) -> None:
+        """Has the connection checked if the stream has had no further response by then."""
+        if not self._received:
+            self._use.due = min(self._use.due, due)
+
     async def read(self) -> R:
         """Returns the next response. The end of the stream is an error, because none of them should end."""
         await asyncio.sleep(0)  # A busy stream must not keep heartbeats off the loop.
-        await self._changed.wait(lambda: self._received)
+        await self._changed.wait(lambda: self._received or self._connection.outdated)
+        if self._connection.outdated:
+            raise MovedError
         response = self._received.popleft()
         self._changed.notify()
         if isinstance(response, StoreError):
@@ -242,5 +343,7 @@ class Stream(Generic[R]):
         return self._method.parse(response)
 
     def close(self) -> None:
+        self._connection.uses.discard(self._use)
+        self._connection.changed.discard(self._changed.notify)
         self._call.cancel()
         self._changed.notify()

@@ -1,17 +1,12 @@
 """The client's exception, and the properties of the codes in docs/reference/errors.md."""
 
+import logging
 from collections.abc import Mapping
+
+log = logging.getLogger("store_client")
 
 # The member did not respond.
 TRANSPORT = {"UNREACHABLE", "CONNECTION_LOST", "DEADLINE_EXCEEDED"}
-RETRYABLE = TRANSPORT | {
-    "NO_LEADER",
-    "NOT_READY",
-    "OVERLOADED",
-    "OUTCOME_UNKNOWN",
-    "QUOTA_RATE",
-    "REVISION_NOT_REACHED",
-}
 # The attempt may have been applied.
 UNKNOWN = {"CONNECTION_LOST", "DEADLINE_EXCEEDED", "OUTCOME_UNKNOWN", "STALE_OPERATION", "CANCELED", "INTERNAL"}
 # The state machine's result for the operation id, which therefore also covers all earlier attempts.
@@ -40,6 +35,13 @@ class StoreError(Exception):
 
     def __str__(self) -> str:
         return f"{self.code}: {self.message}" + (" (the write may have been applied)" if self.outcome_unknown else "")
+
+
+class MovedError(StoreError):
+    """Ends a stream that continues at once on a newer connection. Applications never see it."""
+
+    def __init__(self) -> None:
+        super().__init__("CONNECTION_LOST", "the client has replaced the connection")
 
 
 def client_closed() -> StoreError:

@@ -69,7 +69,7 @@ def _convert(found: pb.Instance) -> Instance:
 class ServiceSubscriber(Feed[tuple[Instance, ...]]):
     """Follows one service, and keeps its last state during an outage."""
 
-    outlasts_refusal = True
+    kind = "subscription"
 
     def __init__(self, session: Session, service: str, cache: FilePath | None) -> None:
         super().__init__(session, f"the subscription to service {service}", latest_only=True)

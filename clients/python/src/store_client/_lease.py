@@ -6,9 +6,9 @@ import time
 
 from google.protobuf.message import Message
 
-from ._calls import backoff, jitter
 from ._connection import Method, R
 from ._errors import StoreError
+from ._retries import backoff
 from ._session import Resource, Session
 from ._settings import DAY, check_range
 from .v1 import lease_pb2 as pb
@@ -57,9 +57,18 @@ class LeaseKeeper(Resource):
         """Reads the clock, so it is also right when the process has just been paused."""
         return not self.ended and not self.inherited and _now() < self._expires_at
 
+    def confirmed(self) -> None:
+        self.stale_at = time.monotonic() + renewal_interval(self.ttl) + renewal_attempt(self.ttl)
+
+    def end(self, error: Exception | None) -> None:
+        if error and self.id and not self.ended:
+            self.release_later()  # The cluster may still have the lease.
+        super().end(error)
+
     async def run(self) -> None:
         await self.grant()
         self.description = f"lease {self.id}"
+        self.confirmed()
         self.set_ready()
 
     async def grant(self) -> None:
@@ -84,8 +93,9 @@ class LeaseKeeper(Resource):
 
     async def call_renewal(self, method: Method[R], request: Message) -> R:
         """After an outage, waits for one member for up to half of the time that the lease has left."""
-        attempt = renewal_attempt(self.ttl)
-        return await self.session.call(method, request, 3 * attempt, attempt, lambda: (self._expires_at - _now()) / 2)
+        return await self.session.renew(
+            method, request, renewal_attempt(self.ttl), lambda: (self._expires_at - _now()) / 2
+        )
 
     async def _keep_alive(self) -> None:
         failures = 0
@@ -104,6 +114,7 @@ class LeaseKeeper(Resource):
                 self.check_valid()  # A late response must not revive a lease that the application saw as lost.
                 self._renewed_at, self._expires_at = sent, sent + remaining
                 self._renewal_error, failures = None, 0
+                self.confirmed()
 
     async def _expire(self) -> None:
         while True:
@@ -117,26 +128,9 @@ class LeaseKeeper(Resource):
 
     async def release(self) -> None:
         try:
-            await self._revoke()
-        except StoreError:
-            self.session.spawn(self._revoke_later())
-            raise
-
-    async def _revoke_later(self) -> None:
-        """Keeps trying for one TTL, so that the next holder of a lock need not wait for the expiry."""
-        deadline = _now() + self.ttl
-        while _now() < deadline:
-            await asyncio.sleep(jitter.uniform(0.5, 1))
-            try:
-                return await self._revoke()
-            except StoreError as error:
-                if not self.can_retry(error):
-                    return
-
-    async def _revoke(self) -> None:
-        try:
             if self.id:
-                await self.session.call(_REVOKE, pb.LeaseRevokeRequest(namespace=self.namespace, lease_id=self.id))
+                request = pb.LeaseRevokeRequest(namespace=self.namespace, lease_id=self.id)
+                await self.session.call(_REVOKE, request, max_wait=self.release_wait)
         except StoreError as error:
             if error.code != "LEASE_NOT_FOUND":
                 raise

@@ -1,21 +1,20 @@
 """Locks and elections. An election is a lock whose holder publishes a value."""
 
-import asyncio
 import math
 import os
 import queue
 import re
 import socket
 import time
-from contextlib import closing
 
-from ._calls import backoff, encode
-from ._connection import Method
-from ._errors import StoreError
+from ._calls import encode
+from ._connection import Method, Requests
+from ._errors import MovedError, StoreError
 from ._kv import to_bytes
 from ._lease import LeaseKeeper
 from ._session import Feed, Session
 from ._settings import DAY, check_range
+from ._threads import Attempts
 from ._values import Leader
 from .v1 import lock_pb2 as pb
 
@@ -23,6 +22,8 @@ from .v1 import lock_pb2 as pb
 _LOCK = Method("Locks/Lock", pb.LockResponse, long_lived=True)
 _RENEW = Method("Locks/RenewLock", pb.RenewLockResponse)
 _OBSERVE = Method("Locks/ObserveLock", pb.ObserveLockResponse, long_lived=True)
+
+_TAKEOVER_SECONDS = 10.0
 
 
 class LockHolder(LeaseKeeper):
@@ -42,44 +43,55 @@ class LockHolder(LeaseKeeper):
         self._owner = f"{re.sub('[^A-Za-z0-9._-]', '-', socket.gethostname())[:100]}:{os.getpid()}"
         self._value = to_bytes(value)
         self._wait_ends = math.inf if wait is None else time.monotonic() + wait
+        self._requests: Attempts[pb.LockResponse] = Attempts()
+        self._sent = 0
 
     async def run(self) -> None:
         await self.grant()
-        self.connected()
-        failures = 0
-        while not self.token:
-            try:
-                self.token = await self._request()
-            except StoreError as error:
-                if not self._keeps_waiting(error, retried=failures > 0):
-                    raise
-                await asyncio.sleep(backoff(failures, 1))
-                failures += 1
+        self.connected(current=False)
+        try:
+            await self.keep_streaming(self._request)
+        finally:
+            self._requests.cancel()
         self.check_valid()
+        self.confirmed()
         self.set_ready()
 
-    async def _request(self) -> int:
-        settings = self.session.settings
-        async with self.session.attempt() as connection:
-            wait = min(DAY, max(0, self._wait_ends - time.monotonic()))
-            request = pb.LockRequest(
-                namespace=self.namespace,
-                name=self.name,
-                owner=self._owner,
-                lease_id=self.id,
-                value=self._value,
-                wait_ms=math.ceil(wait * 1000),
-            )
-            timeout = wait + self.session.attempt_seconds(settings.timeout, DAY)
-            return (await connection.call(_LOCK, encode(request), timeout, settings.token.metadata(0))).token
+    async def _request(self) -> bool:
+        try:
+            async with self.session.attempt(_LOCK.long_lived) as (connection, token):
+                self.connected(current=False)
+                wait = min(DAY, max(0, self._wait_ends - time.monotonic()))
+                request = pb.LockRequest(
+                    namespace=self.namespace,
+                    name=self.name,
+                    owner=self._owner,
+                    lease_id=self.id,
+                    value=self._value,
+                    wait_ms=math.ceil(wait * 1000),
+                )
+                timeout = wait + self.session.attempt_seconds(self.session.settings.timeout, DAY)
+                # The cancellation of a request removes its queue entry, unless a newer one has taken that over.
+                self._requests.cancel(_TAKEOVER_SECONDS)
+                self._sent += 1
+                call = connection.call(_LOCK, encode(request), timeout, token, self.session.due(connection))
+                response = await self._requests.add(call, connection.changed.wait(lambda: connection.outdated))
+                if response is None:
+                    raise MovedError
+        except StoreError as error:
+            if error.code == "WAIT_TIMEOUT" and time.monotonic() < self._wait_ends:
+                return False  # One request waits for at most a day.
+            if error.code == "LOCK_LOST" and self._sent > 1 and self._in_time():
+                raise MovedError from None  # A slow member has handled an earlier request after this one.
+            raise
+        self.token = response.token
+        return True
 
-    def _keeps_waiting(self, error: StoreError, *, retried: bool) -> bool:
-        overdue = time.monotonic() - self._wait_ends
-        if error.code == "WAIT_TIMEOUT":
-            return overdue < 0  # One request waits for at most a day.
-        # An earlier request that a slow member handles late takes the queue entry away from the current one.
-        displaced = retried and error.code == "LOCK_LOST"
-        return (displaced or self.can_retry(error)) and overdue < self.session.settings.timeout
+    def _in_time(self) -> bool:
+        return time.monotonic() < self._wait_ends + self.session.settings.timeout
+
+    def can_retry(self, error: StoreError) -> bool:
+        return super().can_retry(error) and (self.ended or self._in_time())
 
     def end(self, error: Exception | None) -> None:
         if isinstance(error, StoreError) and error.code == "LEASE_NOT_FOUND":
@@ -109,18 +121,17 @@ class Observer(Feed[Leader | None]):
         await self.keep_streaming(self._stream)
 
     async def _stream(self) -> None:
-        requests: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
+        requests: Requests = queue.SimpleQueue()
         requests.put(self._request)
         requests.put(None)
-        async with self.session.attempt() as connection:
-            with closing(connection.stream(_OBSERVE, requests, self.session.settings.token.metadata(0))) as stream:
-                while True:
-                    self._receive(await stream.read())
+        async with self.session.stream(_OBSERVE, requests) as (_, stream):
+            while True:
+                self._receive(await stream.read())
 
     def _receive(self, response: pb.ObserveLockResponse) -> None:
-        self.connected()
         if response.header.revision < self._revision:
-            return  # This member lags behind the previous one.
+            raise StoreError("REVISION_NOT_REACHED", "the member lags behind the previous one")
+        self.connected()
         self._revision = response.header.revision
         leader = Leader(response.holder.value, response.holder.token) if response.HasField("holder") else None
         if leader != self._leader or not self.ready:

@@ -31,7 +31,7 @@ class Process:
         self.sessions: set[object] = set()
         # Held to open a connection or to start a thread, and for the whole of a fork.
         self.lock = threading.RLock()
-        self.connection_closers: set[Callable[[], None]] = set()
+        self.connection_closers: set[Callable[[bool], None]] = set()
         # Each is called at the next fork, to warn about something that the child does not inherit.
         self.fork_warnings: set[Callable[[], None]] = set()
         self.exiting = False
@@ -94,7 +94,7 @@ class Process:
 
     def _disconnect(self) -> None:
         for close in self.connection_closers.copy():
-            close()
+            close(not self.exiting)
         deadline = time.monotonic() + 2
         for thread in self._threads.copy():
             if thread.is_alive():

@@ -1,15 +1,16 @@
 """Registration of a service instance, with heartbeats."""
 
 import asyncio
+import math
 import os
 import socket
 import time
 from collections.abc import Mapping, Sequence
 
-from ._calls import backoff
 from ._connection import Method
-from ._errors import RETRYABLE, StoreError
+from ._errors import StoreError
 from ._lease import renewal_attempt, renewal_interval
+from ._retries import backoff, is_transient
 from ._session import Resource, Session
 from ._settings import DAY, check_range
 from .v1 import discovery_pb2 as pb
@@ -85,7 +86,7 @@ class Registrar(Resource):
         try:
             await self._register(None if self._required else _OPTIONAL_WAIT_SECONDS)
         except StoreError as error:
-            if self._required or error.code not in RETRYABLE:
+            if self._required or not is_transient(error):
                 raise
         self.set_ready()
         failures = 0
@@ -99,6 +100,7 @@ class Registrar(Resource):
             except StoreError as error:
                 if error.code in ("INVALID_ARGUMENT", "TOO_LARGE", "CANCELED"):
                     raise
+                self.stale_at = -math.inf
                 if not failures:
                     self.warn("missed a heartbeat, and keeps trying", error)
                 failures += 1
@@ -107,11 +109,15 @@ class Registrar(Resource):
     async def _heartbeat(self) -> None:
         if self._registered:
             request = pb.HeartbeatRequest(namespace=self.namespace, refs=[self._ref])
-            response = await self.session.call(_HEARTBEAT, request, 3 * self._attempt, self._attempt, self._max_wait)
+            response = await self.session.renew(_HEARTBEAT, request, self._attempt, self._max_wait)
             # An instance that another process has replaced is left alone, until that process has gone too.
+            self._confirm(response.outcomes[0] not in (pb.HEARTBEAT_OUTCOME_UNKNOWN, pb.HEARTBEAT_OUTCOME_REPLACED))
             if response.outcomes[0] != pb.HEARTBEAT_OUTCOME_UNKNOWN:
                 return
         await self._register(None)
+
+    def _confirm(self, alive: bool) -> None:
+        self.stale_at = time.monotonic() + renewal_interval(self._ttl) + self._attempt if alive else -math.inf
 
     def _max_wait(self) -> float:
         """After an outage, the new leader has restarted the TTL. Its last third is left for the other members."""
@@ -131,6 +137,7 @@ class Registrar(Resource):
                 raise
             self._unsettled -= 1
             self._registered = True
+            self._confirm(True)
 
     def drain(self, seconds: float) -> None:
         """Starts to drain and then to close, from any thread."""
@@ -154,4 +161,5 @@ class Registrar(Resource):
         # A registration in flight may overtake the first request. That request acknowledges its sequence number, so
         # it cannot also overtake the second, unless an older write is in flight. In that case the instance expires.
         for _ in range(2 if self._unsettled else int(self._registered)):
-            await self.session.call(_DEREGISTER, pb.DeregisterRequest(namespace=self.namespace, ref=self._ref))
+            request = pb.DeregisterRequest(namespace=self.namespace, ref=self._ref)
+            await self.session.call(_DEREGISTER, request, max_wait=self.release_wait)

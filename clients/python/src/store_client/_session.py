@@ -6,7 +6,7 @@ a resource's state. The blocking and the asyncio interface read that state, and 
 """
 
 import asyncio
-import logging
+import math
 import selectors
 import threading
 import time
@@ -16,32 +16,42 @@ from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
 from . import _process
-from ._calls import Calls, backoff
-from ._errors import RETRYABLE, StoreError, client_closed
+from ._calls import Calls
+from ._errors import MovedError, StoreError, client_closed, log
+from ._monitor import Monitor
+from ._retries import Kind, action, backoff, is_transient, jitter, requested_delay
 from ._settings import Settings
 from ._subscriptions import Subscriptions
 from ._threads import Signal
 
 T = TypeVar("T")
-log = logging.getLogger("store_client")
 
 _MAX_RESOURCES = 2000
+# A stream that moves to a new connection is stale only if that takes longer.
+_MOVE_SECONDS = 2.0
+# How long the client tries to remove a lease or an instance that it gave up during an outage.
+_RELEASE_SECONDS = 600.0
 
 
 class Session(Calls):
     """The state of a client in one process: its client id, connections and resources. Thread-safe."""
 
     def __init__(self, settings: Settings) -> None:
-        super().__init__(settings)
+        super().__init__(settings, self._start_monitor)
         self.process = self.members.process
         self.subscriptions = Subscriptions(self)
         self.resources: set[Resource] = set()
         self.changed = Signal()
         self.closed = False
-        # These two change only under the process's lock. No resource is added once the session is closing.
-        self._closing = False
+        # These change only under the process's lock. No resource is added once the session is closing.
+        self._closing = self._monitored = False
         self._loop: asyncio.AbstractEventLoop | None = None
         self._tasks: set[asyncio.Task[None]] = set()
+
+    def _start_monitor(self) -> None:
+        if not self._monitored:
+            self._monitored = True
+            self.submit(Monitor(self.members).run)
 
     def open(self, resource: "Resource") -> None:
         with self.process.lock:
@@ -99,8 +109,7 @@ class Session(Calls):
 class Resource:
     """A background activity. Its flags only ever change from false to true."""
 
-    # An application may never notice the end of a subscription, so that keeps trying after losing permission or quota.
-    outlasts_refusal = False
+    kind: Kind = "watch"  # The column of the table of retries that applies once the resource is established.
 
     def __init__(self, session: Session, description: str) -> None:
         self.session = session
@@ -113,8 +122,11 @@ class Resource:
         self.closed = False
         self.error: Exception | None = None
         self._tasks: set[asyncio.Task[None]] = set()
+        # The resource is not known to be current from this time on.
+        self.stale_at = -math.inf
         self._established = False
         self._interruption: StoreError | None = None
+        self._releasing: asyncio.Task[None] | None = None
 
     async def run(self) -> None:
         """Sets the resource up, calls `set_ready`, and maintains it until it is cancelled."""
@@ -126,6 +138,12 @@ class Resource:
     @property
     def inherited(self) -> bool:
         return self.session.process is not _process.current
+
+    @property
+    def stale(self) -> bool:
+        if self.ended or self.inherited or time.monotonic() >= self.stale_at:
+            return True
+        return any(connection.silent and connection.uses for connection in self.session.members.connections)
 
     def check_process(self) -> None:
         if self.inherited:
@@ -193,49 +211,81 @@ class Resource:
             await self.release()
         except StoreError as error:
             self.warn("could not be removed yet", error)
+            self.release_later()
         finally:
             self.session.resources.discard(self)
             self.closed = True
             self.changed.notify()
 
-    def can_retry(self, error: StoreError) -> bool:
-        if error.code == "UNAUTHENTICATED":
-            # A new subscription gets a second try, because the shared stream may have had the previous token.
-            return self.session.settings.token.reloads and (self._established or not self._interruption)
-        if error.code in ("PERMISSION_DENIED", "QUOTA_EXCEEDED"):
-            return self.outlasts_refusal and self._established
-        return error.code in RETRYABLE or (error.code == "INTERNAL" and self._established)
+    def release_later(self) -> None:
+        """Keeps trying, because a new leader restarts all TTLs, and others would have to wait for the expiry."""
 
-    def connected(self) -> None:
+        async def retry() -> None:
+            deadline = time.monotonic() + _RELEASE_SECONDS
+            while time.monotonic() < deadline:
+                await asyncio.sleep(jitter.uniform(0.5, 1))
+                try:
+                    return await self.release()
+                except StoreError as error:
+                    if not self.can_retry(error):
+                        return
+
+        if not self._releasing or self._releasing.done():
+            self._releasing = self.session.spawn(retry())
+
+    def release_wait(self) -> float:
+        """No caller waits for a late release, so that need not leave a busy member after an outage."""
+        return math.inf if self.closed or not self.closing else 0
+
+    def can_retry(self, error: StoreError) -> bool:
+        step = action(error.code, self.kind if self._established else "call")
+        return step in ("move", "retry") or (step == "wait" and self.session.settings.replaceable)
+
+    def connected(self, *, current: bool = True) -> None:
         """Records that a member has accepted the stream. From now on, an outage does not end the resource."""
         self._established = True
         self._interruption = None
+        if current:
+            self.stale_at = math.inf
 
-    async def keep_streaming(self, stream: Callable[[], Awaitable[None]], extra_seconds: float = 0) -> None:
-        """Runs one stream after another. The first must connect within the client's timeout plus the extra time."""
+    async def keep_streaming(self, stream: Callable[[], Awaitable[object]], extra_seconds: float = 0) -> None:
+        """The one loop that reopens streams and lock waits. It runs one after another, until one returns True.
+
+        The first must connect within the client's timeout plus the extra time.
+        """
         timer = asyncio.get_running_loop().call_later(self.session.settings.timeout + extra_seconds, self._time_out)
         failures = 0
         try:
             while True:
                 started = time.monotonic()
                 try:
-                    await stream()
+                    if await stream():
+                        return
+                    self.stale_at = -math.inf
+                except MovedError:
+                    self.stale_at = min(self.stale_at, time.monotonic() + _MOVE_SECONDS)
+                    await asyncio.sleep(backoff(0, 1))
                 except StoreError as error:
+                    self.stale_at = -math.inf
                     if not self.can_retry(error):
                         raise
-                    if error.code not in RETRYABLE and error.code != getattr(self._interruption, "code", None):
-                        self.warn("was refused, and keeps trying", error)
-                    elif failures % 40 == 10:  # After a few seconds, and then about once a minute.
-                        self.warn("is still interrupted", error)
-                    if not self._interruption:
-                        log.info("%s is interrupted, and will resume: %s", self.description, error)
-                        # A stream that fails right after its start must still back off.
-                        failures = 0 if time.monotonic() - started > 1 else failures
-                    self._interruption = error
-                    await asyncio.sleep(backoff(failures, 2))
+                    # A stream that fails right after its start must still back off.
+                    if not self._interruption and time.monotonic() - started > 1:
+                        failures = 0
+                    self._interrupted(error, failures)
+                    await asyncio.sleep(max(backoff(failures, 2), requested_delay(error)))
                     failures += 1
         finally:
             timer.cancel()
+
+    def _interrupted(self, error: StoreError, failures: int) -> None:
+        if not is_transient(error) and error.code != getattr(self._interruption, "code", None):
+            self.warn("was refused, and keeps trying", error)
+        elif failures % 40 == 10:  # After a few seconds, and then about once a minute.
+            self.warn("is still interrupted", error)
+        if not self._interruption:
+            log.info("%s is interrupted, and will resume: %s", self.description, error)
+        self._interruption = error
 
     def _time_out(self) -> None:
         if not self._established:

@@ -7,10 +7,13 @@ import ssl
 import time
 from collections.abc import Sequence
 from contextlib import suppress
+from datetime import datetime, timezone
+from typing import NamedTuple
+
+from . import _certificate
 
 FilePath = str | os.PathLike[str]
 Metadata = tuple[tuple[str, str], ...]
-Pems = tuple[bytes | None, bytes | None, bytes | None]
 
 DAY = 86400.0
 _DEFAULT_ENDPOINTS = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"
@@ -72,20 +75,52 @@ def _pem(name: str, path: str, label: str) -> bytes | None:
     if not path:
         return None
     text = _read(name, path)
-    if not re.search(f"-----END [A-Z ]*{label}-----", text) or re.search("BEGIN ENCRYPTED|4,ENCRYPTED", text):
+    ends = re.findall("-----END ([^-]*)-----", text)
+    complete = any(end.endswith(label) for end in ends) and len(ends) >= text.count("-----BEGIN")
+    if not complete or re.search("BEGIN ENCRYPTED|4,ENCRYPTED", text):
         raise ValueError(f"the {name} file {path} has no complete, unencrypted {label} in PEM format")
     return text.encode()
 
 
-def _pems(ca: str, key: str, cert: str) -> Pems:
-    chain = _pem("cert", cert, "CERTIFICATE")
+class Tls(NamedTuple):
+    """The contents of the CA, key and certificate files."""
+
+    ca: bytes | None = None
+    key: bytes | None = None
+    chain: bytes | None = None
+    certificate: _certificate.Certificate | None = None
+
+    def __repr__(self) -> str:
+        return "Tls(...)"
+
+
+class Credentials(NamedTuple):
+    """The credentials at one time. The client replaces a connection once they differ from those at its start."""
+
+    tls: Tls
+    token: Metadata
+
+
+def _load_tls(ca: str, key: str, cert: str, previous: Tls) -> Tls:
+    def read() -> tuple[bytes | None, bytes | None, bytes | None]:
+        chain = _pem("cert", cert, "CERTIFICATE")
+        return _pem("CA", ca, "CERTIFICATE"), _pem("key", key, "PRIVATE KEY"), chain
+
+    pems = read()
+    if pems == previous[:3]:
+        return previous
     if os.path.isfile(cert) and os.path.isfile(key):
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(cert, key, "")
         except OSError as error:
-            if "MISMATCH" in str(error):
+            if re.search("MISMATCH|NO_CERTIFICATE_ASSIGNED", str(error)):
                 raise ValueError(f"the key in {key} does not belong to the certificate in {cert}") from None
-    return _pem("CA", ca, "CERTIFICATE"), _pem("key", key, "PRIVATE KEY"), chain
+        if pems[1:] != (_pem("key", key, "PRIVATE KEY"), _pem("cert", cert, "CERTIFICATE")):
+            return _load_tls(ca, key, cert, previous)  # The check was of other contents.
+    try:
+        return Tls(*pems, _certificate.parse(pems[2]) if pems[2] else None)
+    except ValueError as error:
+        raise ValueError(f"the certificate in {cert} is malformed: {error}") from None
 
 
 def _option(value: FilePath | None, variable: str) -> str:
@@ -110,11 +145,13 @@ class Token:
                 self._metadata = self._header(_read("token", self._path))
         return self._metadata
 
+    def __str__(self) -> str:
+        return f"the token in {self._path}" if self._path else "the token"
+
     def _header(self, text: str) -> Metadata:
         token = text.strip()
         if len(token) > _MAX_TOKEN_CHARACTERS or not re.fullmatch("[!-~]+", token):
-            source = f"the token in {self._path}" if self._path else "the token"
-            raise ValueError(f"{source} must be 1 to {_MAX_TOKEN_CHARACTERS} ASCII characters without spaces")
+            raise ValueError(f"{self} must be 1 to {_MAX_TOKEN_CHARACTERS} ASCII characters without spaces")
         return (("authorization", f"Bearer {token}"),)
 
 
@@ -155,14 +192,29 @@ class Settings:
         if ca == "system":
             ca = ssl.get_default_verify_paths().cafile or ""  # Without a file, gRPC uses its own list.
         self._paths = [path and os.path.abspath(path) for path in (ca, key or cert, cert)]
-        self._pems = _pems(ca, key or cert, cert)
+        self._tls = _load_tls(ca, key or cert, cert, Tls())
         self._read_at = time.monotonic()
+        # A member ignores the certificate of a caller that has a token.
+        self.replaceable = self.token.reloads if self.token.metadata() else os.path.isfile(cert)
 
-    def pems(self) -> Pems:
-        """Reads the CAs, the key and the certificate again, so that they can be rotated."""
-        # A pipe can be read only once, and a file may be in the middle of a replacement.
-        if time.monotonic() - self._read_at > 1 and all(os.path.isfile(path) for path in self._paths if path):
+    def credentials(self, max_age: float = 0.5) -> Credentials:
+        """Reads the files again, so that they can be rotated."""
+        if self.tls and time.monotonic() - self._read_at >= max_age:
             self._read_at = time.monotonic()
-            with suppress(ValueError):
-                self._pems = _pems(*self._paths)
-        return self._pems
+            # A pipe can be read only once, and a file may be in the middle of a replacement.
+            if all(os.path.isfile(path) for path in self._paths if path):
+                ca, key, cert = self._paths
+                with suppress(ValueError):
+                    self._tls = _load_tls(ca, key, cert, self._tls)
+        return Credentials(self._tls, self.token.metadata(max_age))
+
+    def credential_name(self) -> str:
+        if self.token.metadata():
+            return str(self.token)
+        return f"the client certificate in {self._paths[2]}" if self._paths[2] else "no credential"
+
+    def certificate_problem(self, tls: Tls) -> str:
+        """Explains a refused handshake, of which TLS tells a client little."""
+        if tls.certificate and tls.certificate.expires <= datetime.now(timezone.utc):
+            return f"the client certificate in {self._paths[2]} expired at {tls.certificate.expires}; renew it"
+        return ""

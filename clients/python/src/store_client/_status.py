@@ -18,20 +18,19 @@ _CODES = {
     "PERMISSION_DENIED": "PERMISSION_DENIED",
 }
 # gRPC reports these only for a call that it could not assign to any connection.
-_NEVER_SENT = re.compile("failed to connect to all addresses|DNS resolution failed|errors resolving")
+_NEVER_SENT = re.compile("failed to connect to all addresses")
 _CAUSES = (
     ("refused", "nothing listens there; check the port in STORE_ENDPOINTS"),
-    ("DNS resolution|resolving", "the host name is unknown; check STORE_ENDPOINTS"),
     ("peer name|hostname verification", "the member's certificate is for another name; check STORE_SERVER_NAME"),
     ("CERTIFICATE_VERIFY_FAILED", "the member's certificate has expired or is from another CA; check STORE_CA"),
     ("WRONG_VERSION_NUMBER", "the member does not use TLS; unset STORE_CA"),
     (r"http1\.x", "this is not a member's client port; check STORE_ENDPOINTS"),
 )
-_TLS_HINT = "check that the port uses TLS, that STORE_CA has its CA, and whether it requires a client certificate"
+_TLS_HINT = "check that the port uses TLS, that STORE_CA has its CA, and that it accepts STORE_CERT or its absence"
 _PLAIN_HINT = "if the member requires TLS, set STORE_CA; otherwise check the port"
 
 
-def translate(status: Any, address: str, *, tls: bool, responded: bool) -> StoreError:
+def translate(status: Any, address: str, *, tls: bool, responded: bool, hint: str = "") -> StoreError:
     """Returns the error for a grpc.RpcError. `responded` tells whether the connection has ever worked."""
     message = status.details() or ""
     for name, value in status.trailing_metadata() or ():
@@ -47,7 +46,7 @@ def translate(status: Any, address: str, *, tls: bool, responded: bool) -> Store
     elif code == "CONNECTION_LOST" and (not responded or _NEVER_SENT.match(message)):
         # A write is sent only after a response on its connection, so no write was sent.
         causes = (cause for pattern, cause in _CAUSES if re.search(pattern, message, re.IGNORECASE))
-        code, message = "UNREACHABLE", f"{next(causes, _TLS_HINT if tls else _PLAIN_HINT)} ({message})"
+        code, message = "UNREACHABLE", f"{next(causes, hint or (_TLS_HINT if tls else _PLAIN_HINT))} ({message})"
     return StoreError(code, f"{address}: {message}")
 
 

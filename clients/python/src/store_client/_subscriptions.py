@@ -4,11 +4,11 @@ import asyncio
 import itertools
 import queue
 from collections.abc import Callable
-from contextlib import closing
 
 from ._calls import Calls, encode
-from ._connection import Method
-from ._errors import RETRYABLE, StoreError
+from ._connection import Connection, Method, Requests, Stream
+from ._errors import MovedError, StoreError
+from ._retries import action
 from .v1 import subscription_pb2 as pb
 
 _SUBSCRIBE = Method("Subscriptions/Subscribe", pb.SubscribeResponse)
@@ -34,6 +34,7 @@ class Subscriptions:
             self._stream = _SharedStream(self._calls)
         subscription = Subscription(self._stream, next(self._ids), receive)
         subscription.send(command)
+        self._stream.expect_response()
         return subscription
 
 
@@ -77,20 +78,24 @@ class _SharedStream:
 
     def __init__(self, calls: Calls) -> None:
         self.subscriptions: dict[int, Subscription] = {}
-        self.requests: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
+        self.requests: Requests = queue.SimpleQueue()
         self._calls = calls
+        self._open: tuple[Connection, Stream[pb.SubscribeResponse]] | None = None
+        self._refused: Subscription | None = None
         self.task = asyncio.create_task(self._run())
+
+    def expect_response(self) -> None:
+        if self._open:
+            self._open[1].expect(self._calls.due(self._open[0]))
 
     async def _run(self) -> None:
         try:
-            async with self._calls.attempt() as connection:
-                metadata = self._calls.settings.token.metadata(0)
-                with closing(connection.stream(_SUBSCRIBE, self.requests, metadata)) as stream:
-                    while True:
-                        self._dispatch(await stream.read())
+            async with self._calls.stream(_SUBSCRIBE, self.requests) as self._open:
+                while True:
+                    self._dispatch(await self._open[1].read())
         except Exception as error:
             for subscription in list(self.subscriptions.values()):
-                subscription.end(error)
+                subscription.end(error if self._refused in (None, subscription) else MovedError())
 
     def _dispatch(self, response: pb.SubscribeResponse) -> None:
         for update in response.updates:
@@ -103,8 +108,7 @@ class _SharedStream:
                 subscription.receive(update)
             except StoreError as error:
                 # Only a new stream can have another token, or reach a member that is able to serve the subscription.
-                if error.code == "UNAUTHENTICATED" or (
-                    error.code in RETRYABLE and len(self._calls.settings.endpoints) > 1
-                ):
+                if action(error.code) in ("move", "renewed"):
+                    self._refused = subscription
                     raise
                 subscription.end(error)

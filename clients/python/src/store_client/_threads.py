@@ -5,10 +5,10 @@ import concurrent.futures
 import queue
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from functools import partial
-from typing import TypeVar
+from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 
@@ -41,6 +41,33 @@ async def in_thread(function: Callable[[], T]) -> T:
     return result.result()
 
 
+class Attempts(Generic[T]):
+    """Attempts at an idempotent call. An earlier one runs on beside the newest, and its response counts too."""
+
+    def __init__(self) -> None:
+        self._running: set[asyncio.Task[T]] = set()
+
+    async def add(self, attempt: Coroutine[Any, Any, T], until: Awaitable[object]) -> T | None:
+        """Returns the first response, or raises the error of this attempt. Returns None if `until` comes first."""
+        newest, limit = asyncio.create_task(attempt), asyncio.ensure_future(until)
+        newest.add_done_callback(lambda task: task.cancelled() or task.exception())  # asyncio would log it.
+        self._running.add(newest)
+        try:
+            while not limit.done() and newest in self._running:
+                await asyncio.wait([limit, *self._running], return_when=asyncio.FIRST_COMPLETED)
+                for task in [task for task in self._running if task.done()]:
+                    self._running.remove(task)
+                    if not task.cancelled() and not task.exception():
+                        return task.result()
+            return None if newest in self._running else newest.result()
+        finally:
+            limit.cancel()
+
+    def cancel(self, delay: float = 0) -> None:
+        for task in self._running:
+            asyncio.get_running_loop().call_later(delay, task.cancel)
+
+
 class Signal:
     """A condition variable for both threads and tasks. Change the state first, then call `notify`.
 
@@ -50,6 +77,12 @@ class Signal:
 
     def __init__(self) -> None:
         self._waiters: set[Callable[[], None]] = set()
+
+    def add(self, waiter: Callable[[], None]) -> None:
+        self._waiters.add(waiter)
+
+    def discard(self, waiter: Callable[[], None]) -> None:
+        self._waiters.discard(waiter)
 
     def notify(self) -> None:
         for waiter in self._waiters.copy():

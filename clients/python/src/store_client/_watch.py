@@ -1,11 +1,11 @@
 """Watches of keys, which resume without a gap or a duplicate."""
 
 import queue
-from contextlib import closing
+import time
 
 from . import _kv
 from ._calls import encode
-from ._connection import Method, Stream
+from ._connection import Method, Requests, Stream
 from ._errors import StoreError
 from ._session import Feed, Session
 from ._values import Entry, Event, Snapshot
@@ -15,6 +15,7 @@ _WATCH = Method("Watch/Watch", pb.WatchResponse, long_lived=True)
 _MAX_SNAPSHOT_BYTES = 256 << 20
 # Progress notifications keep the position of an idle watch ahead of compaction.
 _PROGRESS_INTERVAL_MS = 5000
+_SILENCE_SECONDS = _PROGRESS_INTERVAL_MS / 1000 + 1.5
 
 
 class Position:
@@ -59,6 +60,12 @@ class Watcher(Feed[Event | Snapshot]):
         super().__init__(session, f"the watch of {key[:100]!r}", latest_only=False)
         self._position = Position(revision)
         self._takes_snapshots = self._needs_snapshot = snapshot
+        self._open: Stream[pb.WatchResponse] | None = None
+
+    @property
+    def stale(self) -> bool:
+        stream = self._open  # It is not read while the application has unread events.
+        return super().stale or bool(self.items and stream and stream.broken)
 
     async def run(self) -> None:
         await self.keep_streaming(self._stream)
@@ -72,29 +79,35 @@ class Watcher(Feed[Event | Snapshot]):
             fragment=True,
             progress_interval_ms=_PROGRESS_INTERVAL_MS,
         )
-        requests: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
+        requests: Requests = queue.SimpleQueue()
         requests.put(encode(pb.WatchRequest(create=create)))
         try:
-            async with self.session.attempt() as connection:
-                with closing(connection.stream(_WATCH, requests, self.session.settings.token.metadata(0))) as stream:
-                    await self._receive(stream)
+            async with self.session.stream(_WATCH, requests) as (_, self._open):
+                await self._receive(self._open, requests)
         except StoreError as error:
             if error.code != "COMPACTED" or not self._takes_snapshots:
                 raise
             self._needs_snapshot = True
 
-    async def _receive(self, stream: Stream[pb.WatchResponse]) -> None:
+    async def _receive(self, stream: Stream[pb.WatchResponse], requests: Requests) -> None:
+        replays = self._position.revision > 0 and not self._needs_snapshot
         self._position.stream_started((await _read(stream)).created.start_revision)
-        self.connected()
+        if replays:  # The response tells that the watch has caught up.
+            requests.put(encode(pb.WatchRequest(progress=pb.WatchProgressRequest())))
+        self.connected(current=not replays and not self._needs_snapshot)
         self.set_ready()
         if self._needs_snapshot:
             snapshot = await _read_snapshot(stream)
             self._position, self._needs_snapshot = Position(snapshot.revision + 1), False
+            self.connected()
             self.items.append(snapshot)
         while True:
             self.changed.notify()
             await self.changed.wait(lambda: not self.items)
+            stream.expect(time.monotonic() + _SILENCE_SECONDS)
             response = await _read(stream)
+            if response.progress:
+                self.connected()
             if response.events or response.progress:
                 self.items.extend(self._position.new_events(response))
 

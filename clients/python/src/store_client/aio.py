@@ -279,7 +279,7 @@ class Client(_base.BaseClient):
         """Opens a channel to a reachable member, for a generated stub. Pass `metadata()` to each call, and close it."""
         session = self._session()
         await session.call(PING, Empty())
-        return cast(grpc.aio.Channel, open_channel(grpc.aio, self._settings, session.members.pick().address))
+        return cast(grpc.aio.Channel, open_channel(grpc.aio, self._settings, session.members.pick().endpoint))
 
     async def close(self) -> None:
         """Closes everything that this process has opened with the client, and then its connections."""
