@@ -145,12 +145,7 @@ enum ModelBug {
                     "return \"\";\n        } catch (RuntimeException | Error e) {",
                     "return \"\";\n        } catch (IllegalStateException e) {")),
     /** A service watch delivers no more updates after its listener throws. */
-    DEAF_WATCH(
-            "subscriptions",
-            api(
-                    "discovery/ResumableServiceWatch",
-                    "call.run();\n                } catch (RuntimeException | Error e) {",
-                    "call.run();\n                } catch (IllegalStateException e) {")),
+    DEAF_WATCH("subscriptions", api("discovery/ResumableServiceWatch", "ResumingStream.notice(call);", "call.run();")),
     /** An entry that was deleted while an application was down reappears from the application's cache files. */
     DELETED_COMES_BACK(
             "subscriptions",

@@ -79,6 +79,10 @@ public final class Calls {
         return timer().after(delay.toNanos(), action)::cancel;
     }
 
+    boolean hasFixedToken() {
+        return scope.context.hasFixedToken();
+    }
+
     Timer timer() {
         return scope.context.timer();
     }
@@ -241,7 +245,7 @@ public final class Calls {
     }
 
     /**
-     * How long a subscription waits before it starts again. Subscriptions that have failed together wait equally long,
+     * How long a {@link ResumingStream} waits before it starts again. Those that have failed together wait equally long,
      * and so resume with one request.
      *
      * @param failures the number of failures before the latest one

@@ -35,6 +35,7 @@ final class ClientContext {
     private volatile @Nullable WatchStreams watches;
     private volatile @Nullable LeaseRenewer keepAlives;
     private final Map<String, Object> parts = new ConcurrentHashMap<>();
+    private volatile boolean fixedToken;
     private volatile boolean closed;
 
     ClientContext(Endpoints endpoints, boolean failFast, @Nullable Executor callbacks) {
@@ -97,6 +98,15 @@ final class ClientContext {
                 : ConfigInstance.newBuilder()
                         .setId(System.getenv().getOrDefault("HOSTNAME", ""))
                         .build();
+    }
+
+    /** Whether the only credential is a token that can never be replaced. */
+    boolean hasFixedToken() {
+        return fixedToken;
+    }
+
+    void useFixedToken() {
+        fixedToken = true;
     }
 
     OpenCaches caches() {
@@ -198,19 +208,8 @@ final class ClientContext {
         if (made == null) {
             made = new WatchStreams(this);
             watches = made;
-            if (closed) {
-                made.close();
-            }
         }
         return made;
-    }
-
-    /** Moves the watches of keys to the member that the client now uses. */
-    void moveWatches() {
-        WatchStreams open = watches;
-        if (open != null) {
-            open.context().execute(open::rebalance);
-        }
     }
 
     /** Whether the client chooses its member for the sake of its writes. */
@@ -236,7 +235,6 @@ final class ClientContext {
 
     void close() {
         OperationSequencer numbers;
-        WatchStreams watching;
         LeaseRenewer renewing;
         synchronized (this) {
             if (closed) {
@@ -244,14 +242,10 @@ final class ClientContext {
             }
             closed = true;
             numbers = operations;
-            watching = watches;
             renewing = keepAlives;
         }
         if (numbers != null) {
             numbers.close();
-        }
-        if (watching != null) {
-            watching.close();
         }
         if (renewing != null) {
             renewing.close();

@@ -21,6 +21,9 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     /** Whether a message has arrived. Used only by gRPC's callbacks, which run one at a time. */
     private boolean responded;
 
+    /** Whether the listener requests the messages itself. Set before the call starts. */
+    private boolean paced;
+
     /** Set before the call is cancelled, because gRPC throws if a cancelled call is written to. */
     @GuardedBy("this")
     private boolean ended;
@@ -43,6 +46,19 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
         this.call = channel.newCall(method, CallOptions.DEFAULT);
         this.listener = listener;
         this.movable = method.getType() != MethodDescriptor.MethodType.UNARY;
+    }
+
+    /** Opens a call that receives this many messages, and further ones only after {@link #request}. */
+    void openPaced(int window) {
+        paced = true;
+        open();
+        request(window - 1);
+    }
+
+    void request(int messages) {
+        if (messages > 0) {
+            call.request(messages);
+        }
     }
 
     void open() {
@@ -100,7 +116,7 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
             endpoint.succeeded();
         }
         listener.onMessage(message);
-        call.request(1);
+        request(paced ? 0 : 1);
     }
 
     @Override

@@ -78,7 +78,6 @@ final class Rebalancer {
         movedTo = target;
         target.succeeded();
         client.endpoints().prefer(target);
-        client.moveWatches();
         for (Endpoint other : client.endpoints().all()) {
             if (other != target) {
                 other.leave();

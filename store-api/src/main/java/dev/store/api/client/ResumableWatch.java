@@ -2,266 +2,186 @@ package dev.store.api.client;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.WatchCanceled;
-import dev.store.api.v1.WatchRequest;
+import dev.store.api.v1.WatchProgressRequest;
 import dev.store.api.v1.WatchResponse;
-import java.util.List;
-import java.util.Map;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A resumable watch, which connects its listener to the successive streams that carry it. Its fields are used only
- * within the synchronization context of {@link WatchStreams}.
- */
-final class ResumableWatch implements Watch {
+/** A watch of keys, which passes the responses of successive streams to its listener. Only the tasks of its loop use its fields. */
+final class ResumableWatch implements Watch, ResumingStream.Owner<WatchProgressRequest, WatchResponse> {
+    private final ClientContext client;
     private final WatchPlan plan;
     private final WatchListener listener;
-    private final WatchStreams streams;
     private final WatchPosition position;
-    private final ListenerQueue delivery;
+    private final ResumingStream<WatchProgressRequest, WatchResponse> loop;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** The stream that carries this watch under watchId; null between streams and after the end. */
-    private @Nullable WatchStream stream;
+    /** The place on the stream that was opened last. */
+    private WatchStream.@Nullable Slot slot;
 
-    private long watchId;
-
-    /** Whether onCreated was queued. A resumed watch does not repeat it. */
+    /** Whether onCreated was called. A resumed watch does not repeat it. */
     private boolean created;
 
-    /** Whether onInterrupted was queued since a member last accepted the watch. */
+    /** Whether onInterrupted was called since a member last accepted the watch. */
     private boolean interrupted;
 
+    /** Whether this watch has ever blocked a shared stream, and therefore gets a dedicated one. */
     private boolean slow;
 
-    /** Whether a progress request has no response yet, so that the next stream must repeat it. */
+    /** Whether the application's progress request has no response yet, so that the next stream must repeat it. */
     private boolean progressRequested;
 
-    private boolean ended;
+    /** Whether the watch has requested progress itself, to learn when it has the events that it missed. */
+    private boolean catchingUp;
 
-    ResumableWatch(WatchPlan plan, WatchListener listener, WatchStreams streams) {
+    /** How many streams in a row could not connect. */
+    private int unreachable;
+
+    ResumableWatch(CallScope scope, WatchPlan plan, WatchListener listener) {
+        this.client = scope.context;
         this.plan = plan;
         this.listener = listener;
-        this.streams = streams;
         this.position = new WatchPosition(plan.create(), plan.deliversFragments());
-        this.delivery =
-                new ListenerQueue(streams.executorFor(plan.chosenExecutor()), streams::returnCredit, this::broken);
+        Executor chosen = plan.chosenExecutor();
+        this.loop = new ResumingStream<>(
+                new Calls(scope), RetryTable.WATCH, chosen != null ? chosen : client.workers(), this);
     }
 
-    /** Whether this watch has ever blocked a shared stream, and therefore gets a dedicated one. */
-    boolean slow() {
-        return slow;
+    Watch start() {
+        loop.start();
+        return this;
     }
 
-    boolean ended() {
-        return ended;
-    }
-
-    /** The number of pending listener calls. */
-    int waiting() {
-        return delivery.waiting();
-    }
-
-    /** The number of completed listener calls. */
-    long delivered() {
-        return delivery.delivered();
-    }
-
-    boolean on(WatchStream candidate) {
-        return stream == candidate;
-    }
-
-    void attach(WatchStream to, long id) {
-        stream = to;
-        watchId = id;
-        to.create(
-                this,
-                WatchRequest.newBuilder()
-                        .setCreate(position.attach(plan.create(), id))
-                        .build());
-        if (progressRequested) {
-            to.requestProgress(id);
+    @Override
+    public Calls.Stream<WatchProgressRequest> open(Calls.StreamListener<WatchResponse> responses) {
+        slow |= slot != null && slot.evicted();
+        WatchStream.Slot opened = client.watches().watch(position.attach(plan.create()), slow, responses);
+        slot = opened;
+        catchingUp = !position.inSnapshot() && position.next() != 0;
+        if (progressRequested || catchingUp) {
+            opened.send(WatchProgressRequest.getDefaultInstance());
         }
+        return opened;
     }
 
-    /** Handles the loss of the stream. */
-    void detached(StoreException cause) {
-        stream = null;
-        // Notify once, and skip a blocked listener: repeated connection failures would grow its queue without bound.
-        if (!interrupted && delivery.waiting() <= 2 * WatchStream.WINDOW) {
-            interrupted = true;
-            delivery.add(() -> listener.onInterrupted(cause), null);
-        }
-    }
-
-    /** Moves from the shared stream that this watch blocks to a dedicated one. */
-    void moveToDedicatedStream() {
-        slow = true;
-        moveToOtherStream();
-    }
-
-    /** Moves to another stream without notifying the listener. */
-    void moveToOtherStream() {
-        WatchStream held = stream;
-        stream = null;
-        if (held != null) {
-            held.cancel(watchId);
-        }
-        delivery.releaseCredits();
-        streams.attach(this);
-    }
-
-    void received(WatchResponse response, WatchStream from) {
-        @Nullable Runnable call;
-        try {
-            call = call(response, from);
-        } catch (WatchPosition.RevisionTooLarge e) {
-            from.returnCredit();
-            end(new StoreException(ErrorCode.RESULT_TOO_LARGE, String.valueOf(e.getMessage())), false);
-            return;
-        }
-        if (call == null) {
-            from.returnCredit();
-        } else {
-            delivery.add(call, from);
-        }
-    }
-
-    /** The listener call for a response; null if there is none. */
-    private @Nullable Runnable call(WatchResponse response, WatchStream from) throws WatchPosition.RevisionTooLarge {
-        if (response.hasCanceled()) {
-            from.remove(watchId);
-            stream = null;
-            canceled(response.getCanceled(), from);
-            streams.closeIfEmpty(from);
-            return null;
-        }
+    @Override
+    public void onMessage(WatchResponse response) {
         if (response.hasCreated()) {
-            return created(response.getCreated().getStartRevision());
-        }
-        if (response.hasLagging()) {
-            long behind = response.getLagging().getBehindRevision();
-            long current = response.getLagging().getCurrentRevision();
-            return () -> listener.onLagging(behind, current);
-        }
-        if (response.getSnapshotComplete()) {
+            created(response.getCreated().getStartRevision());
+        } else if (response.hasLagging()) {
+            listener.onLagging(
+                    response.getLagging().getBehindRevision(),
+                    response.getLagging().getCurrentRevision());
+        } else if (response.getSnapshotComplete()) {
             position.snapshotComplete(response.getRevision());
-            return () -> {
-                plan.session().saw(response.getRevision());
-                listener.onSnapshotComplete(response.getRevision());
-            };
+            plan.session().saw(response.getRevision());
+            loop.caughtUp();
+            listener.onSnapshotComplete(response.getRevision());
+        } else if (response.getSnapshotEntriesCount() > 0) {
+            listener.onSnapshotEntries(Entry.listOf(response.getSnapshotEntriesList()));
+        } else if (response.getProgress()) {
+            progress(response.getRevision());
+        } else {
+            events(response);
         }
-        if (response.getSnapshotEntriesCount() > 0) {
-            List<Entry> entries = Entry.listOf(response.getSnapshotEntriesList());
-            return () -> listener.onSnapshotEntries(entries);
-        }
-        if (response.getProgress()) {
-            if (!position.progress(response.getRevision())) {
-                return null;
-            }
-            progressRequested = false;
-            return () -> {
-                plan.session().saw(response.getRevision());
-                listener.onProgress(response.getRevision());
-            };
-        }
-        WatchEvents events = position.events(response);
-        if (events == null) {
-            return null;
-        }
-        return () -> {
-            plan.session().saw(events.complete() ? events.revision() : events.revision() - 1);
-            listener.onEvents(events);
-        };
+        Objects.requireNonNull(slot).handled();
     }
 
-    private @Nullable Runnable created(long startRevision) {
+    private void created(long startRevision) {
         position.created(startRevision);
         interrupted = false;
-        boolean first = !created;
-        boolean snapshot = position.inSnapshot();
-        created = true;
-        if (!first && !snapshot) {
+        unreachable = 0;
+        if (!catchingUp && !position.inSnapshot()) {
+            loop.caughtUp();
+        }
+        if (!created) {
+            created = true;
+            listener.onCreated(startRevision);
+        }
+        if (position.inSnapshot()) {
+            listener.onSnapshotStarted();
+        }
+    }
+
+    private void progress(long revision) {
+        boolean wanted = progressRequested || !catchingUp;
+        if (catchingUp) {
+            catchingUp = false;
+            loop.caughtUp();
+        }
+        if (position.progress(revision) && wanted) {
+            progressRequested = false;
+            plan.session().saw(revision);
+            listener.onProgress(revision);
+        }
+    }
+
+    private void events(WatchResponse response) {
+        try {
+            WatchEvents events = position.events(response);
+            if (events != null) {
+                plan.session().saw(events.complete() ? events.revision() : events.revision() - 1);
+                listener.onEvents(events);
+            }
+        } catch (WatchPosition.RevisionTooLarge e) {
+            loop.end(new StoreException(ErrorCode.RESULT_TOO_LARGE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    @Override
+    public @Nullable Duration recover(StoreException error) {
+        if (error.code() != ErrorCode.COMPACTED || !plan.resnapshots()) {
             return null;
         }
-        return () -> {
-            if (first) {
-                listener.onCreated(startRevision);
-            }
-            if (snapshot) {
-                listener.onSnapshotStarted();
-            }
-        };
+        position.startOver();
+        return Duration.ZERO;
     }
 
-    private void canceled(WatchCanceled canceled, WatchStream from) {
-        ErrorCode code = ErrorCode.INTERNAL;
-        for (ErrorCode known : ErrorCode.values()) {
-            if (known.name().equals(canceled.getReason())) {
-                code = known;
-            }
+    @Override
+    public void onInterrupted(StoreException cause) {
+        if (!interrupted && cause.code() != ErrorCode.COMPACTED) {
+            interrupted = true;
+            listener.onInterrupted(cause);
         }
-        if (code == ErrorCode.COMPACTED && plan.resnapshots()) {
-            position.startOver();
-            streams.attach(this);
-            return;
-        }
-        Map<String, String> details = code == ErrorCode.COMPACTED
-                ? Map.of("compact_revision", Long.toString(canceled.getCompactRevision()))
-                : Map.of();
-        String message = canceled.getMessage().isEmpty()
-                ? "watch: canceled by the member with " + canceled.getReason()
-                : canceled.getMessage();
-        StoreException cause = new StoreException(code, message, details, null);
-        if (code.retryable()) {
-            streams.leave(this, from, cause);
-        } else {
-            end(cause, false);
+        unreachable = cause.code() == ErrorCode.UNREACHABLE ? unreachable + 1 : 0;
+        if (client.failFast() && unreachable >= client.endpoints().size()) {
+            loop.end(cause);
         }
     }
 
-    /** Closes the watch, either immediately or after the pending listener calls. */
-    void end(@Nullable StoreException cause, boolean atOnce) {
-        if (ended) {
-            return;
+    @Override
+    public void onEnded(@Nullable StoreException cause) {
+        try {
+            listener.onClosed(cause);
+        } finally {
+            if (cause == null) {
+                closed.complete(null);
+            } else {
+                closed.completeExceptionally(cause);
+            }
         }
-        ended = true;
-        WatchStream left = stream;
-        stream = null;
-        if (left != null) {
-            left.cancel(watchId);
-        }
-        streams.remove(this, left);
-        delivery.end(
-                () -> {
-                    try {
-                        listener.onClosed(cause);
-                    } finally {
-                        if (cause == null) {
-                            closed.complete(null);
-                        } else {
-                            closed.completeExceptionally(cause);
-                        }
-                    }
-                },
-                atOnce);
-    }
-
-    private void broken(Throwable failure) {
-        StoreException cause =
-                new StoreException(ErrorCode.INTERNAL, "listener of a watch: " + failure, Map.of(), failure);
-        streams.context().execute(() -> end(cause, true));
     }
 
     @Override
     public void requestProgress() {
-        streams.context().execute(() -> {
+        loop.execute(() -> {
             progressRequested = true;
-            if (stream != null) {
-                stream.requestProgress(watchId);
-            }
+            loop.send(WatchProgressRequest.getDefaultInstance());
         });
+    }
+
+    @Override
+    public boolean stale() {
+        return loop.stale();
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return loop.error();
     }
 
     @Override
@@ -271,6 +191,6 @@ final class ResumableWatch implements Watch {
 
     @Override
     public void close() {
-        streams.context().execute(() -> end(null, true));
+        loop.end(null);
     }
 }

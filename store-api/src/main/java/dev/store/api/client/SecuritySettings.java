@@ -130,6 +130,8 @@ final class SecuritySettings {
         LoginExchange logsIn = exchange;
         if (logsIn != null) {
             logsIn.bind(scope);
+        } else if (tokenSource != null && !(tokenSource instanceof TokenFile) && certificate == null && given == null) {
+            scope.context.useFixedToken();
         }
         return scope;
     }

@@ -202,11 +202,15 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     }
 
     private static StoreException exception(SubscriptionError error) {
-        ErrorCode code = Arrays.stream(ErrorCode.values())
-                .filter(known -> known.name().equals(error.getReason()))
+        return new StoreException(code(error.getReason()), error.getMessage(), error.getMetadataMap(), null);
+    }
+
+    /** The code with this name; INTERNAL if only a newer member knows it. */
+    static ErrorCode code(String reason) {
+        return Arrays.stream(ErrorCode.values())
+                .filter(known -> known.name().equals(reason))
                 .findAny()
                 .orElse(ErrorCode.INTERNAL);
-        return new StoreException(code, error.getMessage(), error.getMetadataMap(), null);
     }
 
     @Override

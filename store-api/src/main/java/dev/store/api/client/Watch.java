@@ -3,7 +3,7 @@ package dev.store.api.client;
 import java.util.concurrent.CompletableFuture;
 
 /** A handle to a running watch. Thread-safe. */
-public sealed interface Watch extends AutoCloseable permits ResumableWatch {
+public sealed interface Watch extends LiveResource, AutoCloseable permits ResumableWatch {
     /** Requests a {@link WatchListener#onProgress} call, which follows once all earlier events have been delivered. */
     void requestProgress();
 

@@ -118,10 +118,7 @@ public final class WatchPlan {
 
     /** Starts the watch. It resumes after failures, until it is closed or gets a permanent error. */
     public Watch start(WatchListener listener) {
-        WatchStreams streams = scope.context.watches();
-        ResumableWatch watch = new ResumableWatch(this, Objects.requireNonNull(listener, "listener"), streams);
-        streams.add(watch);
-        return watch;
+        return new ResumableWatch(scope, this, Objects.requireNonNull(listener, "listener")).start();
     }
 
     WatchCreate create() {

@@ -38,12 +38,11 @@ final class WatchPosition {
     }
 
     /** Returns the request that resumes the watch on a new stream. */
-    WatchCreate attach(WatchCreate create, long watchId) {
+    WatchCreate attach(WatchCreate create) {
         receivedOfNext = 0;
         assembly.clear();
         assembledBytes = 0;
         return create.toBuilder()
-                .setWatchId(watchId)
                 .setSnapshot(snapshotWanted)
                 .setStartRevision(snapshotWanted ? 0 : next)
                 .build();

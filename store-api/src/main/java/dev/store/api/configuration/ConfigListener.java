@@ -23,6 +23,12 @@ public interface ConfigListener {
     /** The error of {@link #onUnresolved} is over. If the entry has changed, {@link #onChange} was called first. */
     default void onResolved(ConfigName name) {}
 
+    /**
+     * Called after the initial state, and after the changes of each publication. Apply entries that belong together here. An exception
+     * does not reject them. A publication of more than 1 MiB can arrive as several batches.
+     */
+    default void onBatchComplete() {}
+
     /** Called when the initial state has been delivered, and again after each reconnection. */
     default void onInStep() {}
 

@@ -167,7 +167,10 @@ public final class ConfigVersion {
         return entry.getDeleted() || entry.getCause() == ConfigCause.CONFIG_CAUSE_DELETE;
     }
 
-    /** Whether this version comes from the local cache, so that the cluster may have a newer one. */
+    /**
+     * Whether the cluster may have a newer version, because this one comes from the local cache, or from a {@link LiveConfig} that
+     * the cluster refuses to update.
+     */
     public boolean stale() {
         return stale;
     }
@@ -185,6 +188,12 @@ public final class ConfigVersion {
             values = known;
         }
         return known;
+    }
+
+    ConfigVersion asStale() {
+        ConfigVersion copy = new ConfigVersion(entry, true);
+        copy.values = values;
+        return copy;
     }
 
     ConfigEntry toProto() {

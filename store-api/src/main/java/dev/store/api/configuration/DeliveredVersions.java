@@ -1,9 +1,11 @@
 package dev.store.api.configuration;
 
+import dev.store.api.client.ResumingStream;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigUnresolved;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,7 @@ final class DeliveredVersions {
     private final ConfigListener listener;
     private final @Nullable CacheWriter files;
     private final CompletableFuture<Void> begun;
-    private final Consumer<Runnable> enqueue;
-    private final Consumer<ConfigAck> send;
+    private final ResumingStream<ConfigSubscribeRequest, ?> loop;
 
     /** Set if a {@link StagedConfig} decides what is acknowledged and cached. */
     private final StagedConfig.@Nullable Receiver staged;
@@ -52,24 +52,21 @@ final class DeliveredVersions {
     /** Whether entries that the cluster no longer has were removed from the cache. */
     private boolean swept;
 
-    /**
-     * @param begun is completed when the initial state has been delivered
-     * @param enqueue schedules a task of the subscriber
-     * @param send writes to the current stream, if there is one
-     */
+    /** Whether one of the unresolved entries lacks a permission. Any thread may read it. */
+    private volatile boolean denied;
+
+    /** @param begun is completed when the initial state has been delivered */
     DeliveredVersions(
             ConfigSubscription subscription,
             ConfigListener listener,
             @Nullable CacheWriter files,
             CompletableFuture<Void> begun,
-            Consumer<Runnable> enqueue,
-            Consumer<ConfigAck> send) {
+            ResumingStream<ConfigSubscribeRequest, ?> loop) {
         this.subscription = subscription;
         this.listener = listener;
         this.files = files;
         this.begun = begun;
-        this.enqueue = enqueue;
-        this.send = send;
+        this.loop = loop;
         this.staged = listener instanceof StagedConfig.Receiver receiver ? receiver : null;
     }
 
@@ -101,9 +98,11 @@ final class DeliveredVersions {
         }
         if (message.getInStep()) {
             inStep();
+        } else if (streamInStep) {
+            ResumingStream.notice(listener::onBatchComplete);
         }
         if (staged != null) {
-            ConfigSubscriber.notice(staged::publish);
+            ResumingStream.notice(staged::publish);
         } else {
             completeCache();
         }
@@ -140,6 +139,7 @@ final class DeliveredVersions {
         if (reason.equals(unresolved.put(name, reason))) {
             return;
         }
+        noteDenials();
         if (files != null && !hasValue(name)) {
             files.read(name).ifPresent(this::deliverCached);
         }
@@ -151,7 +151,16 @@ final class DeliveredVersions {
         if (staged == null) {
             LOG.log(System.Logger.Level.WARNING, "cannot resolve {0}: {1}", name, reason.getMessage());
         }
-        ConfigSubscriber.notice(() -> listener.onUnresolved(name, cause));
+        ResumingStream.notice(() -> listener.onUnresolved(name, cause));
+    }
+
+    private void noteDenials() {
+        denied = unresolved.values().stream()
+                .anyMatch(reason -> reason.getCode().equals(ErrorCode.PERMISSION_DENIED.name()));
+    }
+
+    boolean hasDeniedPlaceholder() {
+        return denied;
     }
 
     private boolean hasValue(ConfigName name) {
@@ -163,7 +172,8 @@ final class DeliveredVersions {
         if (unresolved.remove(name) == null) {
             return false;
         }
-        ConfigSubscriber.notice(() -> listener.onResolved(name));
+        noteDenials();
+        ResumingStream.notice(() -> listener.onResolved(name));
         return true;
     }
 
@@ -196,8 +206,10 @@ final class DeliveredVersions {
         });
         resumes = true;
         streamInStep = true;
+        loop.caughtUp();
+        ResumingStream.notice(listener::onBatchComplete);
         if (staged != null) {
-            ConfigSubscriber.notice(listener::onInStep);
+            ResumingStream.notice(listener::onInStep);
             begun.complete(null);
             return;
         }
@@ -209,8 +221,8 @@ final class DeliveredVersions {
             }
         });
         begun.complete(null);
-        ConfigSubscriber.notice(listener::onInStep);
-        enqueue.accept(this::writeFiles);
+        ResumingStream.notice(listener::onInStep);
+        loop.execute(this::writeFiles);
     }
 
     /** A complete cache says that an entry without a file does not exist, which is not true of an unresolved one. */
@@ -228,7 +240,7 @@ final class DeliveredVersions {
     /** Writes pending cache files in batches, interleaved with other tasks. */
     private void writeFiles() {
         if (files != null && files.writeSome()) {
-            enqueue.accept(this::writeFiles);
+            loop.execute(this::writeFiles);
         }
     }
 
@@ -257,13 +269,15 @@ final class DeliveredVersions {
     private void keep(ConfigVersion version, String failure) {
         acknowledgements.record(version, failure);
         if (files != null && failure.isEmpty() && files.keep(version) && begun.isDone()) {
-            enqueue.accept(this::writeFiles);
+            loop.execute(this::writeFiles);
         }
     }
 
     private void acknowledge(ConfigVersion version, String failure) {
         if (version.number() > 0) {
-            acknowledgements.report(version, failure).forEach(send);
+            for (ConfigAck ack : acknowledgements.report(version, failure)) {
+                loop.send(ConfigSubscribeRequest.newBuilder().setAck(ack).build());
+            }
         }
     }
 
@@ -284,8 +298,9 @@ final class DeliveredVersions {
             }
         }
         if (staged != null) {
-            ConfigSubscriber.notice(staged::publish);
+            ResumingStream.notice(staged::publish);
         }
+        ResumingStream.notice(listener::onBatchComplete);
         begun.complete(null);
     }
 

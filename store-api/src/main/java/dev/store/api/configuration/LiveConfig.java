@@ -1,7 +1,11 @@
 package dev.store.api.configuration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.api.client.LiveResource;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
-public final class LiveConfig implements AutoCloseable {
+public final class LiveConfig implements LiveResource, AutoCloseable {
     /** Receives the changes of one key. */
     public interface KeyListener {
         /**
@@ -39,6 +43,15 @@ public final class LiveConfig implements AutoCloseable {
     }
 
     private final Map<ConfigName, ConfigVersion> versions = new ConcurrentHashMap<>();
+    private final Map<ConfigName, ConfigVersion> accepted = new ConcurrentHashMap<>();
+
+    /** The accepted versions at the end of the last batch. */
+    @GuardedBy("whole")
+    private final Map<ConfigName, ConfigVersion> whole = new HashMap<>();
+
+    /** The versions of the current batch that the listeners have accepted. Only the listener's thread uses them. */
+    private final Map<ConfigName, ConfigVersion> batch = new HashMap<>();
+
     private final Map<ConfigName, StoreException> unresolved = new ConcurrentHashMap<>();
     private final List<ConfigListener> listeners = new CopyOnWriteArrayList<>();
     private final ConfigSubscriber subscriber;
@@ -76,6 +89,15 @@ public final class LiveConfig implements AutoCloseable {
         }
 
         @Override
+        public void onBatchComplete() {
+            synchronized (whole) {
+                batch.values().forEach(version -> keep(whole, version));
+            }
+            batch.clear();
+            notifyListeners(ConfigListener::onBatchComplete);
+        }
+
+        @Override
         public void onInStep() {
             notifyListeners(ConfigListener::onInStep);
         }
@@ -101,13 +123,15 @@ public final class LiveConfig implements AutoCloseable {
 
     private void changed(ConfigChange change) {
         ConfigVersion before = versions.get(change.name());
-        if (change.version().deleted()) {
-            versions.remove(change.name());
-        } else {
-            versions.put(change.name(), change.version());
-        }
+        keep(versions, change.version());
         ConfigChange seen = new ConfigChange(change.version(), before, change.kind());
         notifyListeners(listener -> listener.onChange(seen));
+        keep(accepted, change.version());
+        batch.put(change.name(), change.version());
+    }
+
+    private static void keep(Map<ConfigName, ConfigVersion> into, ConfigVersion version) {
+        into.compute(version.name(), (name, before) -> version.deleted() ? null : version);
     }
 
     /** Calls all listeners, then rethrows the first exception. */
@@ -154,7 +178,41 @@ public final class LiveConfig implements AutoCloseable {
      * has not arrived yet.
      */
     public Optional<ConfigVersion> version(String entry) {
-        return Optional.ofNullable(versions.get(ConfigName.of(entry)));
+        return Optional.ofNullable(versions.get(ConfigName.of(entry))).map(this::marked);
+    }
+
+    /** The last version of an entry for which no listener threw an exception; empty if there is none, or if it was a deletion. */
+    public Optional<ConfigVersion> accepted(String entry) {
+        return Optional.ofNullable(accepted.get(ConfigName.of(entry))).map(this::marked);
+    }
+
+    /**
+     * The {@linkplain #accepted accepted} versions of all entries after the last {@linkplain ConfigListener#onBatchComplete batch}.
+     * Unlike separate reads, it never sees a publication while that is being delivered.
+     */
+    public Map<ConfigName, ConfigVersion> snapshot() {
+        Map<ConfigName, ConfigVersion> copy;
+        synchronized (whole) {
+            copy = new HashMap<>(whole);
+        }
+        copy.replaceAll((name, version) -> marked(version));
+        return Map.copyOf(copy);
+    }
+
+    private ConfigVersion marked(ConfigVersion version) {
+        StoreException cause = unresolved.isEmpty() ? null : unresolved.get(version.name());
+        boolean denied = cause != null && cause.code() == ErrorCode.PERMISSION_DENIED;
+        return denied || subscriber.frozen() ? version.asStale() : version;
+    }
+
+    @Override
+    public boolean stale() {
+        return subscriber.stale();
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return subscriber.error();
     }
 
     /**
@@ -165,7 +223,7 @@ public final class LiveConfig implements AutoCloseable {
      */
     public ConfigValues values(String entry) {
         StoreException cause = unresolved(entry).orElse(null);
-        Optional<ConfigVersion> version = version(entry);
+        Optional<ConfigVersion> version = Optional.ofNullable(versions.get(ConfigName.of(entry)));
         if (cause != null && version.isEmpty()) {
             throw new StoreException(cause.code(), String.valueOf(cause.getMessage()), Map.of(), cause);
         }

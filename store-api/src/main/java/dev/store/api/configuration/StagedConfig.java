@@ -2,6 +2,8 @@ package dev.store.api.configuration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Internal;
+import dev.store.api.client.LiveResource;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * then accepts or rejects it. Only an accepted version is cached and shown as running in the rollout status. Thread-safe.
  */
 @Internal
-public final class StagedConfig implements AutoCloseable {
+public final class StagedConfig implements LiveResource, AutoCloseable {
     private final Runnable onChange;
     private final ConfigSubscriber subscriber;
 
@@ -125,6 +127,13 @@ public final class StagedConfig implements AutoCloseable {
         }
 
         @Override
+        public void onClosed(@Nullable StoreException cause) {
+            if (cause != null && cause.code() != ErrorCode.CANCELED) {
+                onInterrupted(cause);
+            }
+        }
+
+        @Override
         public void onCacheFailure(RuntimeException cause) {
             System.getLogger(StagedConfig.class.getName())
                     .log(System.Logger.Level.WARNING, "cannot update the configuration cache", cause);
@@ -134,6 +143,16 @@ public final class StagedConfig implements AutoCloseable {
     /** Completes when the initial state has been loaded, from the cluster or from the cache. */
     public CompletableFuture<Void> ready() {
         return subscriber.begun().copy();
+    }
+
+    @Override
+    public boolean stale() {
+        return subscriber.stale();
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return subscriber.error();
     }
 
     /** Returns the error of the last stream that failed. */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -222,6 +223,28 @@ final class DestinationWatcher implements AutoCloseable {
     synchronized @Nullable ServiceState state(String name) {
         WatchedService one = watched.get(name);
         return one == null ? null : one.state;
+    }
+
+    /** Whether the policy or one of the services is not known to be current. */
+    synchronized boolean stale() {
+        return closed
+                || policies.stale()
+                || watched.values().stream()
+                        .anyMatch(one -> one.state == null || one.watch.join().stale());
+    }
+
+    /** Whether the cluster refuses to update the service. */
+    boolean frozen() {
+        return mainWatch().filter(ResumableServiceWatch::frozen).isPresent();
+    }
+
+    /** The error that has ended the watch of the service. */
+    Optional<StoreException> error() {
+        return mainWatch().flatMap(ResumableServiceWatch::error);
+    }
+
+    private synchronized Optional<ResumableServiceWatch> mainWatch() {
+        return Optional.ofNullable(watched.get(service)).map(one -> one.watch.getNow(null));
     }
 
     /** The service's own policy. */

@@ -128,7 +128,7 @@ final class HeartbeatSender {
         return 0.75 + ThreadLocalRandom.current().nextDouble() / 2;
     }
 
-    private static long interval(RegisteredInstance instance) {
+    static long interval(RegisteredInstance instance) {
         return Math.min(instance.ttlMs() * 1_000_000 / 3, LONGEST_INTERVAL_NANOS);
     }
 
@@ -270,8 +270,10 @@ final class HeartbeatSender {
             failures = 0;
             tried.clear();
             for (int i = 0; i < sent.instances.size(); i++) {
-                if (response.getOutcomes(i) == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN
-                        && dueNanos.containsKey(sent.instances.get(i))) {
+                HeartbeatOutcome outcome = response.getOutcomes(i);
+                boolean unknown = outcome == HeartbeatOutcome.HEARTBEAT_OUTCOME_UNKNOWN;
+                sent.instances.get(i).confirmed(!unknown && outcome != HeartbeatOutcome.HEARTBEAT_OUTCOME_REPLACED);
+                if (unknown && dueNanos.containsKey(sent.instances.get(i))) {
                     forgotten.add(sent.instances.get(i));
                 }
             }

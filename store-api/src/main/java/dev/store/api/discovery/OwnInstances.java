@@ -109,6 +109,11 @@ final class OwnInstances {
         return find(registered.name()) == registered;
     }
 
+    /** Whether the client was closed while it maintained the instance. */
+    boolean isAbandoned(RegisteredInstance registered) {
+        return calls.closed() && has(registered);
+    }
+
     /** Marks a registration for rollback, until its name is registered again. */
     void markUnwanted(RegisteredInstance registered) {
         synchronized (shared) {

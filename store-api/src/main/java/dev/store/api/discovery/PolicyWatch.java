@@ -1,7 +1,9 @@
 package dev.store.api.discovery;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
+import dev.store.api.client.ResumingStream;
+import dev.store.api.client.RetryTable;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficGrpc;
@@ -17,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches the traffic policy of one service, and resumes after failures. The last known policy applies while it is
  * disconnected. There is no policy if the members are too old to support policies, or if the caller may not read them.
+ * After the start, only the tasks of its loop use its fields.
  */
-final class PolicyWatch implements AutoCloseable {
+final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWatchRequest, TrafficWatchResponse> {
     private static final Duration UNTIL_UPGRADED = Duration.ofSeconds(30);
-    /** The retry interval after PERMISSION_DENIED. It is long because the server logs and counts each denial. */
-    private static final Duration UNTIL_GRANTED = Duration.ofMinutes(5);
+    /** For a caller that has never had the permission, and may not need it. The server logs and counts each denial. */
+    private static final Backoff UNTIL_GRANTED = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(5));
     /** How long calls wait for the policy before they proceed without it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -29,57 +32,33 @@ final class PolicyWatch implements AutoCloseable {
     private final String service;
     private final Consumer<TrafficPolicy> listener;
     private final CompletableFuture<Void> known = new CompletableFuture<>();
+    private final ResumingStream<TrafficWatchRequest, TrafficWatchResponse> loop;
 
-    /** The stream to cancel on close; it may have ended already. */
-    @GuardedBy("this")
-    private Calls.@Nullable Stream<TrafficWatchRequest> stream;
+    private int denials;
 
-    /** Identifies the current stream, so that late callbacks of earlier ones are ignored; null between streams. */
-    @GuardedBy("this")
-    private @Nullable Object streamToken;
-
-    /** Cancels the timer that opens the next stream. */
-    @GuardedBy("this")
-    private Runnable cancelRetry = () -> {};
-
-    @GuardedBy("this")
-    private boolean closed;
-
-    @GuardedBy("this")
-    private boolean denialLogged;
-
-    /** The streams that have ended since the last message, for the backoff. */
-    @GuardedBy("this")
-    private int failures;
+    /** Whether calls do without a policy, because no member has ever been able or allowed to send it. */
+    private volatile boolean unavailable;
 
     /** The policy that the listener has. */
-    @GuardedBy("this")
     private TrafficPolicy delivered = TrafficPolicy.getDefaultInstance();
 
     /** The revision at which the delivered policy was last confirmed. It never falls. */
-    @GuardedBy("this")
     private long revision;
 
     /** The policy received on the current stream, which applies only after the end-of-snapshot marker. */
-    @GuardedBy("this")
     private TrafficPolicy received = TrafficPolicy.getDefaultInstance();
 
     /** Identifies the delivered policy to a member; 0 if there is none. */
-    @GuardedBy("this")
     private long deliveredChecksum;
 
-    @GuardedBy("this")
     private long receivedChecksum;
 
     /** Whether the current stream has sent its end-of-snapshot marker. */
-    @GuardedBy("this")
     private boolean snapshotComplete;
 
-    @GuardedBy("this")
     private @Nullable ServiceCacheFile file;
 
     /** The policy that the file has; null if it has none. */
-    @GuardedBy("this")
     private @Nullable TrafficPolicy saved;
 
     /**
@@ -91,10 +70,11 @@ final class PolicyWatch implements AutoCloseable {
         this.calls = calls;
         this.service = service;
         this.listener = listener;
+        this.loop = new ResumingStream<>(calls, RetryTable.SUBSCRIPTION, calls.workers(), this);
     }
 
     /** Saves each policy in a file, and begins with the saved one. Call it before {@link #start}. */
-    synchronized void cacheIn(@Nullable ServiceCacheFile cache) {
+    void cacheIn(@Nullable ServiceCacheFile cache) {
         file = cache;
         saved = cache == null ? null : cache.read(TrafficPolicy.parser());
         if (saved != null) {
@@ -102,7 +82,6 @@ final class PolicyWatch implements AutoCloseable {
         }
     }
 
-    @GuardedBy("this")
     private void deliver(TrafficPolicy policy) {
         if (file != null && !policy.equals(saved)) {
             saved = policy;
@@ -116,7 +95,7 @@ final class PolicyWatch implements AutoCloseable {
 
     PolicyWatch start() {
         calls.after(TIMEOUT, () -> known.complete(null));
-        open();
+        loop.start();
         return this;
     }
 
@@ -125,12 +104,13 @@ final class PolicyWatch implements AutoCloseable {
         return known;
     }
 
-    private synchronized void open() {
-        if (closed || calls.closed()) {
-            return;
-        }
-        Object token = new Object();
-        streamToken = token;
+    /** Whether a policy may have changed unnoticed. */
+    boolean stale() {
+        return !unavailable && loop.stale();
+    }
+
+    @Override
+    public Calls.Stream<TrafficWatchRequest> open(Calls.StreamListener<TrafficWatchResponse> responses) {
         received = TrafficPolicy.getDefaultInstance();
         snapshotComplete = false;
         receivedChecksum = 0;
@@ -141,26 +121,12 @@ final class PolicyWatch implements AutoCloseable {
         if (deliveredChecksum != 0) {
             request.putKnown(service, deliveredChecksum);
         }
-        stream = calls.subscribe(
-                TrafficGrpc.getWatchMethod(), request.build(), new Calls.StreamListener<TrafficWatchResponse>() {
-                    @Override
-                    public void onMessage(TrafficWatchResponse message) {
-                        received(token, message);
-                    }
-
-                    @Override
-                    public void onEnd(@Nullable StoreException error) {
-                        ended(token, error);
-                    }
-                });
+        return calls.subscribe(TrafficGrpc.getWatchMethod(), request.build(), responses);
     }
 
     /** Applies policies in revision order, even across streams, so that a replaced policy never comes back. */
-    private synchronized void received(Object token, TrafficWatchResponse message) {
-        if (token != streamToken) {
-            return;
-        }
-        failures = 0;
+    @Override
+    public void onMessage(TrafficWatchResponse message) {
         if (message.getResumedList().contains(service)) {
             received = delivered;
             receivedChecksum = deliveredChecksum;
@@ -181,26 +147,24 @@ final class PolicyWatch implements AutoCloseable {
             deliver(received);
         }
         if (snapshotComplete) {
+            loop.caughtUp();
+            unavailable = false;
             known.complete(null);
         }
     }
 
-    private synchronized void ended(Object token, @Nullable StoreException error) {
-        if (token != streamToken || closed) {
-            return;
+    @Override
+    public @Nullable Duration recover(StoreException error) {
+        if (error.code() == ErrorCode.UNIMPLEMENTED) {
+            return UNTIL_UPGRADED;
         }
-        streamToken = null;
-        stream = null;
-        ErrorCode code = error == null ? ErrorCode.CONNECTION_LOST : error.code();
-        Duration pause =
-                switch (code) {
-                    case UNIMPLEMENTED -> UNTIL_UPGRADED;
-                    case PERMISSION_DENIED -> UNTIL_GRANTED;
-                    default -> calls.resubscribeDelay(failures++);
-                };
-        cancelRetry = calls.after(pause, this::open);
-        if (code == ErrorCode.PERMISSION_DENIED && !denialLogged) {
-            denialLogged = true;
+        return error.code() == ErrorCode.PERMISSION_DENIED && revision == 0 ? UNTIL_GRANTED.pause(denials) : null;
+    }
+
+    @Override
+    public void onInterrupted(StoreException cause) {
+        ErrorCode code = cause.code();
+        if (code == ErrorCode.PERMISSION_DENIED && denials++ == 0) {
             System.getLogger(PolicyWatch.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
@@ -208,29 +172,18 @@ final class PolicyWatch implements AutoCloseable {
                                     + ", so calls may ignore its routes; grant read on the configuration store.traffic/"
                                     + service);
         }
-        if (code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) {
-            if (revision == 0) {
-                // No member will confirm or replace a saved policy.
-                deliver(TrafficPolicy.getDefaultInstance());
-            }
-            known.complete(null);
-        } else if (saved != null) {
+        if ((code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) && revision == 0) {
+            // No member will confirm or replace a saved policy.
+            unavailable = true;
+            deliver(TrafficPolicy.getDefaultInstance());
+        }
+        if (unavailable || saved != null) {
             known.complete(null);
         }
     }
 
     @Override
     public void close() {
-        Calls.Stream<TrafficWatchRequest> open;
-        synchronized (this) {
-            closed = true;
-            streamToken = null;
-            open = stream;
-            stream = null;
-            cancelRetry.run();
-        }
-        if (open != null) {
-            open.cancel();
-        }
+        loop.end(null);
     }
 }

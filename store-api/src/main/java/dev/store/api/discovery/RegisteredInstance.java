@@ -1,5 +1,7 @@
 package dev.store.api.discovery;
 
+import dev.store.api.client.LiveResource;
+import dev.store.api.client.ResumingStream;
 import dev.store.api.discovery.CheckReports.Report;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An instance that this client has registered, and sends heartbeats for if it is ephemeral. If the cluster removes it,
  * the client registers it again with its latest health, weight and draining state. Thread-safe.
  */
-public final class RegisteredInstance implements AutoCloseable {
+public final class RegisteredInstance implements LiveResource, AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ServicesClient services;
@@ -25,6 +27,13 @@ public final class RegisteredInstance implements AutoCloseable {
     private final CheckReports reports = new CheckReports();
     private volatile String replacedAddress = "";
     private volatile boolean drainedByOperator;
+
+    /** When the cluster last confirmed the registration. */
+    private volatile long confirmedNanos = System.nanoTime();
+
+    /** Whether the cluster has since said that the instance is removed or belongs to another process. */
+    private volatile boolean displaced;
+
     private Instance description;
     private @Nullable CompletableFuture<Void> returning;
 
@@ -61,8 +70,33 @@ public final class RegisteredInstance implements AutoCloseable {
     }
 
     void registered(RegisterResponse response) {
+        confirmed(true);
         replacedAddress = response.getReplacedAddress();
         drainedByOperator = response.getOverride().getDraining();
+    }
+
+    /** Records the cluster's response to a heartbeat or a registration. */
+    void confirmed(boolean registered) {
+        confirmedNanos = System.nanoTime();
+        displaced = !registered;
+    }
+
+    /**
+     * Whether the instance is not known to be registered: the cluster has confirmed no heartbeat for two intervals, another process
+     * has registered the same name, or this client no longer maintains the instance.
+     */
+    @Override
+    public boolean stale() {
+        return displaced
+                || !services.own().has(this)
+                || error().isPresent()
+                || (ephemeral() && System.nanoTime() - confirmedNanos > 2 * HeartbeatSender.interval(this));
+    }
+
+    /** Only closing the client ends the heartbeats for good. They are retried after every other error. */
+    @Override
+    public Optional<StoreException> error() {
+        return services.own().isAbandoned(this) ? Optional.of(ResumingStream.clientClosed()) : Optional.empty();
     }
 
     /** Whether an operator's earlier drain applied when the instance was registered, so that it gets no traffic. */
@@ -126,9 +160,10 @@ public final class RegisteredInstance implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         Instance sent = description();
-        return services.send(sent)
-                .thenCompose(
-                        response -> sent.equals(description()) ? CompletableFuture.completedFuture(null) : register());
+        return services.send(sent).thenCompose(response -> {
+            confirmed(true);
+            return sent.equals(description()) ? CompletableFuture.completedFuture(null) : register();
+        });
     }
 
     /** Resends the last report of each check, which the cluster may have removed with the instance. */

@@ -1,8 +1,9 @@
 package dev.store.api.discovery;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
+import dev.store.api.client.ResumingStream;
+import dev.store.api.client.RetryTable;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.OpenCaches;
@@ -21,19 +22,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A service watch that resumes after failures. A new stream names the state that the watch has, and requests one that is
  * at least as new. The member sends the difference or else the full state, and the listener gets only the difference.
  *
- * <p>Network threads update the state under the lock. One worker at a time calls the listener, without the lock. Changes
- * that arrive meanwhile are merged into one update for each service.
+ * <p>Only the tasks of its loop use its fields. Changes that arrive while the listener blocks are merged into one update for each
+ * service.
  */
-final class ResumableServiceWatch implements ServiceWatch {
+final class ResumableServiceWatch
+        implements ServiceWatch, ResumingStream.Owner<WatchServicesRequest, WatchServicesResponse> {
     /** How long to wait for a hanging connection before the cached state is used. */
     private static final Duration CACHE_FALLBACK_DELAY = Duration.ofSeconds(2);
 
@@ -65,67 +67,34 @@ final class ResumableServiceWatch implements ServiceWatch {
     private final WatchServicesRequest request;
     private final ServiceListener listener;
     private final @Nullable ServiceCacheFile file;
-    private final Object lock = new Object();
+    private final ResumingStream<WatchServicesRequest, WatchServicesResponse> loop;
 
     /** The last complete snapshot with all later changes, by service name. It is never a partial snapshot. */
-    @GuardedBy("lock")
     private Map<String, ReceivedService> services = new HashMap<>();
 
     /** The part of a new stream's snapshot that has arrived; null once it is complete and has replaced services. */
-    @GuardedBy("lock")
     private @Nullable Map<String, ReceivedService> pendingSnapshot;
 
     /** The last state of each existing service that was handed to the listener. Updates are relative to it. */
-    @GuardedBy("lock")
     private final Map<String, ServiceState> delivered = new HashMap<>();
 
     /** Includes every service whose state differs from the delivered one. */
-    @GuardedBy("lock")
     private final Set<String> dirty = new LinkedHashSet<>();
 
-    /** Calls of onComplete and onInterrupted, which run after the updates of the dirty services. */
-    @GuardedBy("lock")
-    private final List<Runnable> pendingCallbacks = new ArrayList<>();
-
-    /** The stream to cancel on a reconnect or on close; it may have ended already. */
-    @GuardedBy("lock")
-    private Calls.@Nullable Stream<WatchServicesRequest> stream;
-
-    /** Identifies the current stream, so that late callbacks of earlier ones are ignored; null between streams. */
-    @GuardedBy("lock")
-    private @Nullable Object streamToken;
-
-    /** Cancels the timer that opens the next stream. */
-    @GuardedBy("lock")
-    private Runnable cancelRetry = () -> {};
-
     /** False once a member has found the list of known services too large. */
-    @GuardedBy("lock")
     private boolean resumes = true;
 
     /** The revision of services. The next stream must reach it, unless it is from the cache. */
-    @GuardedBy("lock")
     private long revision;
 
     /** Whether a member has ever sent a complete snapshot. From then on, the cache is not read. */
-    @GuardedBy("lock")
     private boolean snapshotReceived;
 
     /** Whether services is from the cache file. It is never true together with snapshotReceived. */
-    @GuardedBy("lock")
     private boolean fromCache;
 
-    /** The streams that have ended since the last message, for the backoff. */
-    @GuardedBy("lock")
-    private int failures;
-
-    /** Whether a worker is scheduled or is calling the listener. There is at most one. */
-    @GuardedBy("lock")
-    private boolean delivering;
-
-    /** Once set, no stream is opened, and pending callbacks are dropped. */
-    @GuardedBy("lock")
-    private boolean closed;
+    /** Set when the application closes the watch. No listener call starts afterwards. */
+    private volatile boolean stopped;
 
     ResumableServiceWatch(
             Calls calls, WatchServicesRequest request, ServiceListener listener, @Nullable ServiceCacheFile file) {
@@ -133,42 +102,23 @@ final class ResumableServiceWatch implements ServiceWatch {
         this.request = request;
         this.listener = listener;
         this.file = file;
+        this.loop = new ResumingStream<>(calls, RetryTable.SUBSCRIPTION, calls.workers(), this);
     }
 
     ResumableServiceWatch start() {
         if (file != null) {
-            calls.after(CACHE_FALLBACK_DELAY, () -> calls.workers().execute(this::fallBackToCache));
+            calls.after(CACHE_FALLBACK_DELAY, () -> loop.execute(this::fallBackToCache));
         }
-        open();
+        loop.start();
         return this;
     }
 
-    private void open() {
-        Object token = new Object();
-        synchronized (lock) {
-            if (closed || calls.closed()) {
-                return;
-            }
-            pendingSnapshot = new HashMap<>();
-            streamToken = token;
-            stream = calls.subscribe(
-                    DiscoveryGrpc.getWatchServicesMethod(),
-                    resumingRequest(),
-                    new Calls.StreamListener<WatchServicesResponse>() {
-                        @Override
-                        public void onMessage(WatchServicesResponse message) {
-                            received(token, message);
-                        }
-
-                        @Override
-                        public void onEnd(@Nullable StoreException error) {
-                            ended(token, error);
-                        }
-                    });
-        }
+    @Override
+    public Calls.Stream<WatchServicesRequest> open(Calls.StreamListener<WatchServicesResponse> responses) {
+        pendingSnapshot = new HashMap<>();
+        return calls.subscribe(DiscoveryGrpc.getWatchServicesMethod(), resumingRequest(), responses);
     }
 
-    @GuardedBy("lock")
     private WatchServicesRequest resumingRequest() {
         WatchServicesRequest.Builder resuming = request.toBuilder()
                 .setNamespace(calls.namespace())
@@ -191,38 +141,35 @@ final class ResumableServiceWatch implements ServiceWatch {
         return resuming.build();
     }
 
-    private void received(Object token, WatchServicesResponse message) {
-        synchronized (lock) {
-            if (token != streamToken) {
-                return;
-            }
-            Map<String, ReceivedService> into = pendingSnapshot == null ? services : pendingSnapshot;
-            for (String name : message.getResumedList()) {
-                into.put(name, Objects.requireNonNull(services.get(name)).copy());
-            }
-            Set<String> touched = applyTo(into, message);
-            failures = 0;
-            if (pendingSnapshot == null) {
-                dirty.addAll(touched);
-                revision = Math.max(revision, message.getRevision());
-            } else if (message.getComplete()) {
-                dirty.addAll(services.keySet());
-                dirty.addAll(pendingSnapshot.keySet());
-                dirty.addAll(delivered.keySet());
-                if (request.hasService()) {
-                    dirty.add(request.getService());
-                }
-                services = pendingSnapshot;
-                pendingSnapshot = null;
-                snapshotReceived = true;
-                fromCache = false;
-                revision = message.getRevision();
-                long shown = revision;
-                pendingCallbacks.add(() -> listener.onComplete(shown));
-            }
-        }
+    @Override
+    public void onMessage(WatchServicesResponse message) {
         calls.saw(message.getRevision());
-        deliver();
+        Map<String, ReceivedService> into = pendingSnapshot == null ? services : pendingSnapshot;
+        for (String name : message.getResumedList()) {
+            into.put(name, Objects.requireNonNull(services.get(name)).copy());
+        }
+        Set<String> touched = applyTo(into, message);
+        if (pendingSnapshot == null) {
+            dirty.addAll(touched);
+            revision = Math.max(revision, message.getRevision());
+            // Behind the waiting messages, so that their changes are merged.
+            loop.execute(this::deliver);
+        } else if (message.getComplete()) {
+            dirty.addAll(services.keySet());
+            dirty.addAll(pendingSnapshot.keySet());
+            dirty.addAll(delivered.keySet());
+            if (request.hasService()) {
+                dirty.add(request.getService());
+            }
+            services = pendingSnapshot;
+            pendingSnapshot = null;
+            snapshotReceived = true;
+            fromCache = false;
+            revision = message.getRevision();
+            loop.caughtUp();
+            deliver();
+            tell(() -> listener.onComplete(revision));
+        }
     }
 
     private static Set<String> applyTo(Map<String, ReceivedService> into, WatchServicesResponse message) {
@@ -258,96 +205,55 @@ final class ResumableServiceWatch implements ServiceWatch {
         return touched;
     }
 
-    private void ended(Object token, @Nullable StoreException error) {
-        synchronized (lock) {
-            if (token != streamToken || closed) {
-                return;
-            }
-            stream = null;
-            streamToken = null;
-            Duration pause = calls.resubscribeDelay(failures++);
-            if (error != null) {
-                resumes &= error.code() != ErrorCode.TOO_LARGE;
-                pendingCallbacks.add(() -> listener.onInterrupted(error));
-            }
-            cancelRetry = calls.after(pause, this::open);
+    @Override
+    public @Nullable Duration recover(StoreException error) {
+        if (error.code() != ErrorCode.TOO_LARGE || !resumes) {
+            return null;
         }
-        if (file != null) {
-            calls.workers().execute(this::fallBackToCache);
-        }
+        resumes = false;
+        return Duration.ZERO;
+    }
+
+    @Override
+    public void onInterrupted(StoreException cause) {
         deliver();
+        tell(() -> listener.onInterrupted(cause));
+        fallBackToCache();
+    }
+
+    @Override
+    public void onEnded(@Nullable StoreException cause) {
+        if (cause != null) {
+            deliver();
+            tell(() -> listener.onEnded(cause));
+        }
     }
 
     /** If no member has responded yet, delivers the state that was cached by the previous run. */
     private void fallBackToCache() {
-        ServiceCacheFile from = file;
-        synchronized (lock) {
-            if (from == null || snapshotReceived || fromCache || closed) {
-                return;
-            }
-        }
-        WatchServicesResponse saved = from.read();
-        if (saved == null) {
-            return;
-        }
-        synchronized (lock) {
-            if (snapshotReceived || fromCache || closed) {
-                return;
-            }
+        WatchServicesResponse saved = file == null || snapshotReceived || fromCache || stopped ? null : file.read();
+        if (saved != null) {
             fromCache = true;
             revision = saved.getRevision();
             dirty.addAll(applyTo(services, saved));
             dirty.add(request.getService());
+            deliver();
         }
-        deliver();
     }
 
     private void deliver() {
-        synchronized (lock) {
-            if (delivering || closed || (dirty.isEmpty() && pendingCallbacks.isEmpty())) {
-                return;
+        for (String service : dirty) {
+            ServiceListener.Update update = update(service);
+            if (update != null) {
+                tell(() -> notifyListener(update));
             }
-            delivering = true;
         }
-        try {
-            calls.workers().execute(this::run);
-        } catch (RejectedExecutionException e) {
-            // The executor is shut down or saturated, so deliver on this thread.
-            run();
-        }
+        dirty.clear();
     }
 
-    private void run() {
-        while (true) {
-            List<Runnable> due = new ArrayList<>();
-            synchronized (lock) {
-                if (closed || (dirty.isEmpty() && pendingCallbacks.isEmpty())) {
-                    delivering = false;
-                    return;
-                }
-                for (String service : dirty) {
-                    ServiceListener.Update update = update(service);
-                    if (update != null) {
-                        due.add(() -> notifyListener(update));
-                    }
-                }
-                dirty.clear();
-                due.addAll(pendingCallbacks);
-                pendingCallbacks.clear();
-            }
-            for (Runnable call : due) {
-                synchronized (lock) {
-                    if (closed) {
-                        return;
-                    }
-                }
-                try {
-                    call.run();
-                } catch (RuntimeException | Error e) {
-                    Thread thread = Thread.currentThread();
-                    thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-                }
-            }
+    private void tell(Runnable call) {
+        if (!stopped) {
+            ResumingStream.notice(call);
         }
     }
 
@@ -359,7 +265,6 @@ final class ResumableServiceWatch implements ServiceWatch {
         listener.onUpdate(update);
     }
 
-    @GuardedBy("lock")
     private ServiceListener.@Nullable Update update(String name) {
         ReceivedService service = services.get(name);
         ServiceSummary summary = service == null ? null : service.summary;
@@ -406,13 +311,26 @@ final class ResumableServiceWatch implements ServiceWatch {
                 && a.instances().equals(b.instances());
     }
 
-    /** The policy of a service; the default one if none was set. */
+    /** The policy of a service; the default one if none was set. Call it only from the listener. */
     ServicePolicy policy(String name) {
-        synchronized (lock) {
-            ReceivedService service = services.get(name);
-            ServiceSummary summary = service == null ? null : service.summary;
-            return summary == null ? ServicePolicy.getDefaultInstance() : summary.getPolicy();
-        }
+        ReceivedService service = services.get(name);
+        ServiceSummary summary = service == null ? null : service.summary;
+        return summary == null ? ServicePolicy.getDefaultInstance() : summary.getPolicy();
+    }
+
+    @Override
+    public boolean stale() {
+        return loop.stale();
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return loop.error();
+    }
+
+    /** See {@link ResumingStream#frozen}. */
+    boolean frozen() {
+        return loop.frozen();
     }
 
     /** Makes closing these caches wait for the file of this watch. */
@@ -433,17 +351,8 @@ final class ResumableServiceWatch implements ServiceWatch {
 
     /** Closes the watch without waiting for its cache. */
     void stop() {
-        Calls.Stream<WatchServicesRequest> open;
-        synchronized (lock) {
-            closed = true;
-            streamToken = null;
-            open = stream;
-            stream = null;
-            cancelRetry.run();
-        }
-        if (open != null) {
-            open.cancel();
-        }
+        stopped = true;
+        loop.end(null);
         if (file != null) {
             file.flush();
         }

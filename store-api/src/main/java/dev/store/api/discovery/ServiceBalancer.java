@@ -1,12 +1,14 @@
 package dev.store.api.discovery;
 
 import dev.store.api.client.Calls;
+import dev.store.api.client.LiveResource;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficBreaker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * instances by the policy's algorithm, prefers the caller's zone, and temporarily ejects instances that keep failing.
  * Thread-safe. Selecting an instance makes no network call.
  */
-public final class ServiceBalancer implements AutoCloseable {
+public final class ServiceBalancer implements LiveResource, AutoCloseable {
     private final BalancerOptions options;
     private final String service;
     private final DestinationWatcher destinations;
@@ -80,7 +82,18 @@ public final class ServiceBalancer implements AutoCloseable {
 
     /** The current state of the service; null until it has been loaded. */
     public @Nullable ServiceState state() {
-        return destinations.state(service);
+        ServiceState state = destinations.state(service);
+        return state != null && destinations.frozen() ? state.asStale() : state;
+    }
+
+    @Override
+    public boolean stale() {
+        return destinations.stale();
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return destinations.error();
     }
 
     /** Chooses an instance for a call without a key. */

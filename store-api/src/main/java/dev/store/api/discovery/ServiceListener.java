@@ -15,6 +15,14 @@ public interface ServiceListener {
     default void onInterrupted(StoreException cause) {}
 
     /**
+     * Called last if an error has ended the watch for good, or with CANCELED if the client was closed. It is not called after
+     * {@link ServiceWatch#close}. By default, it reports the cause to {@link #onInterrupted}.
+     */
+    default void onEnded(StoreException cause) {
+        onInterrupted(cause);
+    }
+
+    /**
      * An update of one service.
      *
      * @param state the current state of the service

@@ -11,7 +11,8 @@ import java.util.List;
  * @param instances its instances, sorted by node and id
  * @param isProtected whether too few instances are healthy, so that all are returned with their true health (panic
  *     mode)
- * @param stale whether this state comes from the local cache, because no member has responded yet
+ * @param stale whether this state comes from the local cache, because no member has responded yet. A
+ *     {@linkplain ServiceBalancer#state balancer's state} is also stale while the cluster refuses to update it.
  * @param lastChangeRevision revision of the last change to the service or its instances; 0 if it does not exist
  */
 public record ServiceState(
@@ -24,6 +25,10 @@ public record ServiceState(
         long lastChangeRevision) {
     public ServiceState {
         instances = List.copyOf(instances);
+    }
+
+    ServiceState asStale() {
+        return new ServiceState(service, revision, known, instances, isProtected, true, lastChangeRevision);
     }
 
     /** Returns a copy with only these instances. */

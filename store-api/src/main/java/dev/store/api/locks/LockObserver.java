@@ -1,66 +1,29 @@
 package dev.store.api.locks;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
-import dev.store.api.error.ErrorCode;
+import dev.store.api.client.ResumingStream;
+import dev.store.api.client.RetryTable;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.ObserveLockRequest;
 import dev.store.api.v1.ObserveLockResponse;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Observes the holder of a lock, with failover between members, until it is closed or gets a permanent error. */
-final class LockObserver implements Observation {
-    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
-
-    /** How long an observation that has worked retries after UNAUTHENTICATED, as a watch does. A token rotation may be late. */
-    private static final long NEW_TOKEN_NANOS = Duration.ofMinutes(1).toNanos();
-
+/** Observes the holder of a lock, until it is closed or gets a permanent error. Only the tasks of its loop use its fields. */
+final class LockObserver implements Observation, ResumingStream.Owner<ObserveLockRequest, ObserveLockResponse> {
     private final Calls calls;
     private final String name;
     private final Consumer<Optional<Holder>> listener;
+    private final ResumingStream<ObserveLockRequest, ObserveLockResponse> loop;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** The stream to cancel on close; it may have ended already. */
-    @GuardedBy("this")
-    private Calls.@Nullable Stream<ObserveLockRequest> stream;
-
-    /** The listener of the current stream; null between streams. */
-    @GuardedBy("this")
-    private @Nullable Listener streamToken;
-
-    /** The streams that have ended since the last message, for the backoff. */
-    @GuardedBy("this")
-    private int failures;
-
-    /** When the first of these streams ended. */
-    @GuardedBy("this")
-    private long firstFailureNanos;
-
-    /** Whether any message has arrived. */
-    @GuardedBy("this")
-    private boolean served;
-
     /** The holder in the newest message. */
-    @GuardedBy("this")
-    private Optional<Holder> latest = Optional.empty();
+    private @Nullable Holder latest;
 
-    /** Whether a message has arrived since the worker last read the holder. */
-    @GuardedBy("this")
-    private boolean dirty;
-
-    /** Whether a worker is scheduled or is calling the listener. There is at most one. */
-    @GuardedBy("this")
-    private boolean delivering;
-
-    // Used by one notifying thread at a time.
     private boolean notified;
     private @Nullable Holder lastNotified;
 
@@ -68,116 +31,63 @@ final class LockObserver implements Observation {
         this.calls = calls;
         this.name = name;
         this.listener = listener;
+        this.loop = new ResumingStream<>(calls, RetryTable.WATCH, calls.workers(), this);
     }
 
     LockObserver start() {
-        open();
+        loop.start();
         return this;
     }
 
-    private void open() {
-        if (ended.isDone()) {
-            return;
-        }
-        Listener token = new Listener();
-        synchronized (this) {
-            streamToken = token;
-        }
-        Calls.Stream<ObserveLockRequest> opened = calls.stream(LocksGrpc.getObserveLockMethod(), token);
+    @Override
+    public Calls.Stream<ObserveLockRequest> open(Calls.StreamListener<ObserveLockResponse> responses) {
+        Calls.Stream<ObserveLockRequest> opened = calls.stream(LocksGrpc.getObserveLockMethod(), responses);
         opened.send(ObserveLockRequest.newBuilder()
                 .setNamespace(calls.namespace())
                 .setName(name)
                 .build());
         opened.halfClose();
-        synchronized (this) {
-            // The stream may have failed by now, and must not overwrite its successor.
-            if (streamToken == token && !ended.isDone()) {
-                stream = opened;
-                return;
-            }
-        }
-        opened.cancel();
+        return opened;
     }
 
-    /** Notifies the listener on a thread that it may block. While it blocks, only the latest state is kept. */
-    private void arrived(Optional<Holder> holder) {
-        synchronized (this) {
-            failures = 0;
-            served = true;
-            latest = holder;
-            dirty = true;
-            if (delivering) {
-                return;
-            }
-            delivering = true;
-        }
-        try {
-            calls.workers().execute(this::notifyListener);
-        } catch (RejectedExecutionException e) {
-            notifyListener();
-        }
+    @Override
+    public void onMessage(ObserveLockResponse message) {
+        calls.saw(message.getHeader().getRevision());
+        latest = message.hasHolder() ? Holder.of(message.getHolder()) : null;
+        loop.caughtUp();
+        // Behind the waiting messages, so that a slow listener gets only the latest state.
+        loop.execute(this::notifyListener);
     }
 
     private void notifyListener() {
-        while (true) {
-            Optional<Holder> holder;
-            synchronized (this) {
-                if (!dirty || ended.isDone()) {
-                    delivering = false;
-                    return;
-                }
-                dirty = false;
-                holder = latest;
-            }
-            // After a reconnection, the current state is sent again.
-            if (!notified || !Objects.equals(holder.orElse(null), lastNotified)) {
-                notified = true;
-                lastNotified = holder.orElse(null);
-                try {
-                    listener.accept(holder);
-                } catch (RuntimeException | Error e) {
-                    ended.completeExceptionally(e);
-                    close();
-                }
-            }
+        if (notified && Objects.equals(latest, lastNotified)) {
+            return;
+        }
+        notified = true;
+        lastNotified = latest;
+        try {
+            listener.accept(Optional.ofNullable(latest));
+        } catch (RuntimeException | Error e) {
+            ended.completeExceptionally(e);
+            throw e;
         }
     }
 
-    private synchronized boolean isPermanent(ErrorCode code) {
-        return code == ErrorCode.UNAUTHENTICATED
-                ? !served || System.nanoTime() - firstFailureNanos > NEW_TOKEN_NANOS
-                : !code.retryable();
+    @Override
+    public void onEnded(@Nullable StoreException cause) {
+        if (cause != null) {
+            ended.completeExceptionally(cause);
+        }
     }
 
-    private final class Listener implements Calls.StreamListener<ObserveLockResponse> {
-        @Override
-        public void onMessage(ObserveLockResponse message) {
-            calls.saw(message.getHeader().getRevision());
-            arrived(message.hasHolder() ? Optional.of(Holder.of(message.getHolder())) : Optional.empty());
-        }
+    @Override
+    public boolean stale() {
+        return loop.stale();
+    }
 
-        @Override
-        public void onEnd(@Nullable StoreException error) {
-            Duration pause;
-            boolean permanent;
-            synchronized (LockObserver.this) {
-                streamToken = null;
-                if (failures == 0) {
-                    firstFailureNanos = System.nanoTime();
-                }
-                permanent = error != null && isPermanent(error.code());
-                pause = BACKOFF.pause(++failures);
-            }
-            if (ended.isDone()) {
-                return;
-            }
-            if (calls.closed() || permanent) {
-                ended.completeExceptionally(
-                        error != null ? error : new IllegalStateException("client: closed (expected: open)"));
-                return;
-            }
-            var unused = calls.after(pause, LockObserver.this::open);
-        }
+    @Override
+    public Optional<StoreException> error() {
+        return loop.error();
     }
 
     @Override
@@ -187,13 +97,7 @@ final class LockObserver implements Observation {
 
     @Override
     public void close() {
+        loop.end(null);
         ended.complete(null);
-        Calls.Stream<ObserveLockRequest> open;
-        synchronized (this) {
-            open = stream;
-        }
-        if (open != null) {
-            open.cancel();
-        }
     }
 }

@@ -155,7 +155,7 @@ class WatchResumeTest {
                     .failed(ErrorCode.NO_LEADER, endpoints.pick(null).channel());
             assertThat(endpoints.pick(null).address()).isEqualTo(two.endpoint());
 
-            context.watches().context().execute(context.watches()::rebalance);
+            endpoints.all().get(0).leave();
             grow(history, 20, random);
             recorder.awaitRevision(history.revision());
 
