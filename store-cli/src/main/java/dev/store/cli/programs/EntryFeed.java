@@ -68,7 +68,7 @@ final class EntryFeed extends Feed {
                 .as(identity())
                 .stage(inputs::changed);
         staged = started;
-        started.onInterrupted(this::interrupted);
+        started.onInterrupted(cause -> started.error().ifPresentOrElse(this::failed, () -> interrupted(cause)));
         var unused = started.ready().whenComplete((nothing, failure) -> {
             if (failure == null) {
                 delivered();

@@ -64,6 +64,11 @@ final class ServiceFeed extends Feed implements ServiceListener {
     }
 
     @Override
+    public void onEnded(StoreException cause) {
+        failed(cause);
+    }
+
+    @Override
     public void close() {
         Objects.requireNonNull(watch).close();
     }

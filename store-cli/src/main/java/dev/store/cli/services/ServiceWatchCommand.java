@@ -111,14 +111,18 @@ final class ServiceWatchCommand extends StreamCommand {
 
         @Override
         public void onInterrupted(StoreException cause) {
-            int exit = ExitCode.of(cause.code());
-            if (exit == ExitCode.USAGE || (exit == ExitCode.DENIED && !begun)) {
+            if (ExitCode.of(cause.code()) == ExitCode.DENIED && !begun) {
                 // A retry would fail with the same error.
                 done.completeExceptionally(cause);
                 return;
             }
             context.err().println("store: interrupted, reconnecting: " + cause.getMessage());
             context.err().flush();
+        }
+
+        @Override
+        public void onEnded(StoreException cause) {
+            done.completeExceptionally(cause);
         }
 
         private void line(Update update, String type, @org.jspecify.annotations.Nullable ServiceInstance instance) {
