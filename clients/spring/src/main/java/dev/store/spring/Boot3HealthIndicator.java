@@ -1,11 +1,13 @@
 package dev.store.spring;
 
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 
 /** Creates the equivalent of {@link StoreHealthIndicator} for Spring Boot 3, whose health types are in another package. */
@@ -14,8 +16,8 @@ final class Boot3HealthIndicator implements FactoryBean<Object> {
 
     private final ClusterProbe probe;
 
-    Boot3HealthIndicator(StoreClient client) {
-        this.probe = new ClusterProbe(client);
+    Boot3HealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
+        this.probe = new ClusterProbe(client, resources);
     }
 
     @Override
@@ -39,9 +41,7 @@ final class Boot3HealthIndicator implements FactoryBean<Object> {
 
     private Object up(Class<?> health) throws ReflectiveOperationException {
         Object builder = health.getMethod("up").invoke(null);
-        builder.getClass()
-                .getMethod("withDetails", Map.class)
-                .invoke(builder, probe.details().join());
+        builder.getClass().getMethod("withDetails", Map.class).invoke(builder, probe.details());
         return builder.getClass().getMethod("build").invoke(builder);
     }
 }

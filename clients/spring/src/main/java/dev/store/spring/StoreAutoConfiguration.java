@@ -1,5 +1,6 @@
 package dev.store.spring;
 
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.LockClient;
 import dev.store.spring.config.ConfigRefresher;
@@ -54,8 +55,8 @@ class StoreAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "storeHealthIndicator")
         @ConditionalOnEnabledHealthIndicator("store")
-        HealthIndicator storeHealthIndicator(StoreClient client) {
-            return new StoreHealthIndicator(client);
+        HealthIndicator storeHealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
+            return new StoreHealthIndicator(client, resources);
         }
     }
 
@@ -65,8 +66,8 @@ class StoreAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "storeHealthIndicator")
         @ConditionalOnExpression("${management.health.store.enabled:${management.health.defaults.enabled:true}}")
-        Boot3HealthIndicator storeHealthIndicator(StoreClient client) {
-            return new Boot3HealthIndicator(client);
+        Boot3HealthIndicator storeHealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
+            return new Boot3HealthIndicator(client, resources);
         }
     }
 }

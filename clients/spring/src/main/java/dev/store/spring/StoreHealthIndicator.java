@@ -1,6 +1,8 @@
 package dev.store.spring;
 
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
@@ -11,12 +13,12 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 final class StoreHealthIndicator implements HealthIndicator {
     private final ClusterProbe probe;
 
-    StoreHealthIndicator(StoreClient client) {
-        this.probe = new ClusterProbe(client);
+    StoreHealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
+        this.probe = new ClusterProbe(client, resources);
     }
 
     @Override
     public Health health() {
-        return Health.up().withDetails(probe.details().join()).build();
+        return Health.up().withDetails(probe.details()).build();
     }
 }

@@ -122,14 +122,15 @@ class WebApplicationTest {
         followsReadinessAndHealth(caller, replacement, disk);
         announcesANewService(caller);
         publishRoutes(caller);
-        Poll.until(
-                () -> assertThat(health(caller)).contains("\"connected\":true").doesNotContain("not initialized"));
+        Poll.until(() -> assertThat(health(caller))
+                .contains("\"connected\":true", "\"stale\":false")
+                .doesNotContain("not initialized"));
 
         store.nodes().get(0).stop();
         assertThat(health(caller)).contains("\"connected\":false");
         ConfigurableApplicationContext restarted =
                 start("web", "restarted", cache, "--outage", "--store.timeout=300ms", "--store.config.patience=2s");
-        assertThat(health(restarted)).contains("\"connected\":false");
+        assertThat(health(restarted)).contains("\"connected\":false", "\"stale\":true");
         assertThat(restarted.getEnvironment().getProperty("greeting")).isEqualTo("hello");
         assertThat(restarted.getBean(DiscoveryClient.class).getServices()).containsExactly("late", "orders", "web");
         assertThat(ports(restarted, "orders")).containsExactlyInAnyOrder(port(replacement), port(caller));

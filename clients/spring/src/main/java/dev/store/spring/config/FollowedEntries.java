@@ -1,5 +1,6 @@
 package dev.store.spring.config;
 
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigName;
 import dev.store.api.configuration.Identity;
@@ -28,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * The application's imported entries: the versions that it runs, and the subscriptions that deliver newer ones. A version is
  * acknowledged and cached only after a start or a refresh has succeeded with it. Thread-safe.
  */
-public final class FollowedEntries implements AutoCloseable {
+public final class FollowedEntries implements LiveResource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEntries.class);
     private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     private static final String WITHHELD =
@@ -72,6 +73,16 @@ public final class FollowedEntries implements AutoCloseable {
     /** The client that reads the entries. */
     public StoreClient client() {
         return client;
+    }
+
+    @Override
+    public boolean stale() {
+        return subscriptions.all().stream().anyMatch(LiveResource::stale);
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return subscriptions.all().stream().flatMap(one -> one.error().stream()).findFirst();
     }
 
     /** Whether an entry has changed since it was first read. */

@@ -1,11 +1,13 @@
 package dev.store.spring.discovery;
 
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.Health;
 import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.discovery.ServiceState;
 import dev.store.api.discovery.ServicesClient;
+import dev.store.api.error.StoreException;
 import dev.store.spring.StoreProperties;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.springframework.cloud.client.ServiceInstance;
  * An LRU cache of balancers for the services that the application has looked up. Each watches its service, so later
  * lookups make no network call. Thread-safe.
  */
-final class BalancerCache implements AutoCloseable {
+final class BalancerCache implements LiveResource, AutoCloseable {
     /** Maximum number of services. Beyond it, the least recently used one is closed. */
     private static final int MAX_SERVICES = 1_000;
 
@@ -70,6 +73,22 @@ final class BalancerCache implements AutoCloseable {
             });
         }
         return new State(names.lastKnown(), revisions);
+    }
+
+    @Override
+    public boolean stale() {
+        return balancers().stream().anyMatch(LiveResource::stale);
+    }
+
+    @Override
+    public Optional<StoreException> error() {
+        return balancers().stream().flatMap(one -> one.error().stream()).findFirst();
+    }
+
+    private List<ServiceBalancer> balancers() {
+        synchronized (followed) {
+            return List.copyOf(followed.values());
+        }
     }
 
     /** Returns the balancer of a service, and creates it on first use. */
