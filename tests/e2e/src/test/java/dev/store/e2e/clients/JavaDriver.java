@@ -8,6 +8,7 @@ import dev.store.api.client.Condition;
 import dev.store.api.client.Entry;
 import dev.store.api.client.KvClient;
 import dev.store.api.client.Lease;
+import dev.store.api.client.LiveResource;
 import dev.store.api.client.Op;
 import dev.store.api.client.PutOp;
 import dev.store.api.client.Relation;
@@ -127,6 +128,7 @@ final class JavaDriver {
             case "campaign" ->
                 lock(id, LockSpec.exclusive(words[0]).value(Bytes.of(words[1])).ttl(millis(words[2])));
             case "pick" -> pick(requireNonNull(balancers.get(words[0])), Integer.parseInt(words[1]));
+            case "stale" -> stale(words[0]);
             default -> {
                 run(id, command, words);
                 yield "";
@@ -156,6 +158,11 @@ final class JavaDriver {
             case "close" -> requireNonNull(resources.remove(words[0])).close();
             default -> throw new IllegalArgumentException("unknown command " + command);
         }
+    }
+
+    private boolean stale(String id) {
+        ServiceBalancer balancer = balancers.get(id);
+        return balancer != null ? balancer.stale() : ((LiveResource) requireNonNull(resources.get(id))).stale();
     }
 
     private long lock(String id, LockSpec spec) {
