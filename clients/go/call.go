@@ -4,61 +4,57 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/peer"
+	"google.golang.org/protobuf/proto"
 
 	pb "store.dev/store/storev1"
 )
 
 const (
 	minAttemptTimeout = 500 * time.Millisecond
+	// Work that must fit within a TTL, and the start of a stream, wait at most this long before they try another link.
+	maxAttemptTimeout = 5 * time.Second
+	maxCallBackoff    = 500 * time.Millisecond
 	// No retry starts with less time left. It would probably time out, and turn a definite failure into an unknown one.
 	minRetryTime = 20 * time.Millisecond
 	// Retries of a write must end well within the ten minutes for which the members keep its response.
 	maxWriteTimeout = 5 * time.Minute
 )
 
-// caller runs unary calls with retries and failover. Generated stubs use it as their connection.
+// caller has the rules for the attempts of a call. Generated stubs use it as their connection.
 type caller struct {
 	*Client
-	total      time.Duration
-	perAttempt time.Duration
-	maxWait    func() time.Duration // Limits the wait for one member after an outage. Without it, the call does not wait.
+	total      time.Duration // 0 lets the call go on until its context ends.
+	perAttempt time.Duration // After this time without a response, the next attempt starts.
+	maxBackoff time.Duration
+	maxWait    func() time.Duration // Limits the wait for one link after an outage. Without it, the call does not wait.
+	onFailure  func(address string, err *Error)
 	mutates    bool
 	atMostOnce bool // The request may lack an operation id, so it is not repeated after an unknown outcome.
+	streams    bool // The attempt that succeeds keeps its link until the call's context ends.
 }
 
 // calls returns the caller for ordinary requests. An attempt leaves time for other members, in case one hangs.
 func (c *Client) calls() caller {
-	perAttempt := c.timeout
-	if len(c.members.all) > 1 {
-		perAttempt = max(c.timeout/3, minAttemptTimeout)
-	}
-	return caller{Client: c, total: c.timeout, perAttempt: perAttempt}
+	return caller{Client: c, total: c.timeout, perAttempt: max(c.timeout/3, minAttemptTimeout), maxBackoff: maxCallBackoff}
 }
 
 // callsWithin returns a caller that tries several members within a TTL, whatever the client's timeout is.
 func (c *Client) callsWithin(ttl time.Duration) caller {
 	calls := c.calls()
-	if len(c.members.all) > 1 {
-		calls.perAttempt = min(calls.perAttempt, max(ttl/9, minAttemptTimeout), 5*time.Second)
-	}
+	calls.perAttempt = min(calls.perAttempt, max(ttl/9, minAttemptTimeout), maxAttemptTimeout)
 	return calls
 }
 
 // renewals returns the caller for renewals and heartbeats, which does not depend on the client's timeout.
-func (c *Client) renewals(ttl time.Duration, maxWait func() time.Duration) caller {
-	calls := caller{Client: c, total: min(ttl, 30*time.Second), maxWait: maxWait}
-	calls.perAttempt = calls.total
-	if len(c.members.all) > 1 {
-		calls.perAttempt = max(calls.total/9, minAttemptTimeout)
-	}
-	return calls
+func (c *Client) renewals(ttl time.Duration, maxWait func() time.Duration, onFailure func(string, *Error)) caller {
+	perAttempt := max(min(ttl, 30*time.Second)/9, minAttemptTimeout)
+	return caller{Client: c, perAttempt: perAttempt, maxBackoff: maxCallBackoff, maxWait: maxWait, onFailure: onFailure}
 }
 
 type response interface{ GetHeader() *pb.ResponseHeader }
@@ -73,7 +69,7 @@ func write[R response](ctx context.Context, c caller, send func(caller, *pb.Oper
 		return result, err
 	}
 	defer c.operations.end(id)
-	c.total, c.mutates = time.Until(deadline), true
+	c.total, c.mutates = max(time.Until(deadline), 1), true
 	if result, err = send(c, id); err == nil {
 		c.observeRevision(result.GetHeader().GetRevision())
 	}
@@ -81,120 +77,44 @@ func write[R response](ctx context.Context, c caller, send func(caller, *pb.Oper
 }
 
 func (c caller) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
-	return c.retry(ctx, func(ctx context.Context, m *member) (bool, error) {
-		var remote peer.Peer // gRPC sets it only if the request was given to a connection.
-		err := m.calls.Invoke(ctx, method, request, reply, append(slices.Clip(options), grpc.Peer(&remote))...)
-		return remote.Addr != nil, err
+	winner, err := c.retry(ctx, func(ctx context.Context, a *attempt) (any, error) {
+		own := reply
+		if a.overlaps {
+			own = reflect.New(reflect.TypeOf(reply).Elem()).Interface()
+		}
+		return own, a.link.calls.Invoke(ctx, method, request, own, options...)
 	})
-}
-
-// NewStream opens a stream on the first member that is reachable.
-func (c caller) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (stream grpc.ClientStream, err error) {
-	m := c.members.pick(nil)
-	for range c.members.all {
-		if stream, err = m.waits.NewStream(ctx, desc, method, options...); err == nil || ctx.Err() != nil {
-			break
-		}
-		m = m.next
-	}
-	return stream, err
-}
-
-type attemptFunc func(context.Context, *member) (sent bool, err error)
-
-// retry runs attempts until one succeeds, an error is permanent, or the time is over.
-func (c caller) retry(ctx context.Context, attempt attemptFunc) error {
-	deadline := time.Now().Add(c.total)
-	if own, ok := ctx.Deadline(); ok && own.Before(deadline) {
-		deadline = own
-	}
-	var history attemptHistory
-	var m *member
-	var token *loadedToken
-	for attempts, timeouts := 1, 0; ; attempts++ {
-		left := time.Until(deadline)
-		switch {
-		case isClosed(c.disconnected):
-			return history.result(closedError("client"))
-		case ctx.Err() != nil:
-			return history.interrupted(ctx.Err())
-		case left <= 0:
-			return history.interrupted(context.DeadlineExceeded)
-		case left < minRetryTime && attempts > 1:
-			c.sleep(ctx, left)
-			continue
-		}
-		m = c.members.pick(m)
-		if !history.maybeApplied { // Members do not recognize the operation id under a token with other roles.
-			token = c.token.get(tokenReloadInterval)
-		}
-		began, wait := time.Now(), c.outageWait(m)
-		err := c.try(context.WithValue(ctx, tokenKey{}, token), m, left, wait, attempt)
-		if err == nil {
-			return nil
-		}
-		history.add(m, err, c.mutates)
-		if !err.Code.retryable() && (history.maybeApplied || !c.token.replaces(token.value, err)) {
-			return history.result(err)
-		}
-		if c.atMostOnce && history.maybeApplied && ctx.Err() == nil && time.Now().Before(deadline) {
-			return history.result(err)
-		}
-		if wait > 0 && time.Since(began) >= wait {
-			// The next member gets an attempt at once, because little of the TTL is left.
-			deadline, attempts = time.Now().Add(max(time.Until(deadline), c.perAttempt)), 1
-		}
-		if err.Code == codeDeadline {
-			if timeouts++; timeouts == 3 {
-				c.perAttempt *= 3 // The whole cluster is slow, and short attempts would all fail.
-			}
-		}
-		c.sleep(ctx, min(c.retryDelay(attempts, err), time.Until(deadline)))
-	}
-}
-
-// outageWait returns how much longer the call waits for the member after an outage.
-func (c caller) outageWait(m *member) time.Duration {
-	if c.maxWait == nil {
-		return 0
-	}
-	return c.members.outage.remaining(m, c.maxWait())
-}
-
-// try runs one attempt, whose timeout is at least wait, and records what its failure says about the member.
-func (c caller) try(ctx context.Context, m *member, left, wait time.Duration, attempt attemptFunc) *Error {
-	began := time.Now()
-	left = max(left, wait)
-	deadline := began.Add(min(left, max(c.perAttempt, wait)))
-	attemptCtx, cancel := context.WithDeadline(ctx, deadline)
-	defer cancel()
-	sent, failure := attempt(attemptCtx, m)
-	if failure == nil {
-		m.timingOutSince.Store(nil)
-		return nil
-	}
-	err := translate(failure, sent)
-	if !err.Code.memberFault() || errors.Is(ctx.Err(), context.Canceled) || err.Code.starting() && c.outageWait(m) > 0 {
-		return err
-	}
-	timedOut := err.Code == codeDeadline || !time.Now().Before(deadline)
-	if timedOut && left >= min(c.perAttempt, c.total-minRetryTime) {
-		c.members.leave(m)
-		m.markUnresponsive()
-	} else if !timedOut || !sent || m.recordTimeout(began) >= c.perAttempt { // One short deadline proves nothing.
-		c.members.leave(m)
+	if err == nil && winner.overlaps {
+		proto.Reset(reply.(proto.Message))
+		proto.Merge(reply.(proto.Message), winner.result.(proto.Message))
 	}
 	return err
 }
 
-// retryDelay is zero until each member has been tried, unless a member asks for a delay.
-func (c caller) retryDelay(attempts int, err *Error) time.Duration {
-	millis, _ := strconv.ParseInt(err.Details["retry_after_ms"], 10, 32)
-	delay := time.Duration(millis) * time.Millisecond
-	if attempts < len(c.members.all) && err.Code != codeOverloaded {
-		return delay
+// NewStream opens a stream on the first endpoint that is reachable.
+func (c caller) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	if _, err := c.links.token.get(ctx, func() time.Time { return time.Now().Add(c.timeout) }); err != nil {
+		return nil, err
 	}
-	return max(delay, backoff(attempts-len(c.members.all), 500*time.Millisecond))
+	for attempts := 1; ; attempts++ {
+		l, err := c.links.acquire(nil)
+		if err != nil {
+			return nil, err
+		}
+		stream, err := l.waits.NewStream(ctx, desc, method, options...)
+		if err == nil {
+			context.AfterFunc(stream.Context(), func() { c.links.release(l) })
+			return stream, nil
+		}
+		if c.links.release(l); ctx.Err() != nil || attempts == len(c.links.endpoints) {
+			return nil, err
+		}
+	}
+}
+
+// patience lengthens the time of an attempt after many timeouts, because the whole cluster may be slow.
+func patience(perAttempt time.Duration, timeouts int) time.Duration {
+	return perAttempt * time.Duration(1+min(timeouts/6, 3))
 }
 
 func backoff(failures int, limit time.Duration) time.Duration {
@@ -224,12 +144,12 @@ type attemptHistory struct {
 	maybeApplied bool
 }
 
-func (h *attemptHistory) add(m *member, err *Error, mutates bool) {
+func (h *attemptHistory) add(address string, err *Error, mutates bool) {
 	if h.messages == nil {
 		h.messages = map[string]string{}
 	}
-	if err.Code != codeDeadline || h.messages[m.address] == "" { // A timeout explains less than an earlier error.
-		h.messages[m.address] = err.Message
+	if err.Code != codeDeadline || h.messages[address] == "" { // A timeout explains less than an earlier error.
+		h.messages[address] = err.Message
 	}
 	h.last = err
 	h.maybeApplied = h.maybeApplied || mutates && err.Code.ambiguous()
@@ -267,5 +187,7 @@ func (h *attemptHistory) result(last *Error) *Error {
 // namespace in each request. A unary call has the client's timeout, returns an [Error], and moves to another member
 // only while it has certainly not been applied. A stream returns gRPC's errors, and is not resumed.
 func (c *Client) Conn() grpc.ClientConnInterface {
-	return caller{Client: c, total: c.timeout, perAttempt: c.timeout, mutates: true, atMostOnce: true}
+	calls := c.calls()
+	calls.perAttempt, calls.mutates, calls.atMostOnce = max(c.timeout, minAttemptTimeout), true, true
+	return calls
 }

@@ -21,8 +21,7 @@ type Client struct {
 	timeout      time.Duration
 	serviceCache string
 	log          *slog.Logger
-	token        *tokenSource
-	members      *memberList
+	links        *linkPool
 	operations   *sequencer
 	revision     atomic.Int64 // The highest revision seen. Subscriptions never start from an older state.
 	streams      atomic.Int64 // The number of running streams and subscriptions.
@@ -44,15 +43,21 @@ func New(options ...Option) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	members, err := newMemberList(s)
+	links, err := newLinkPool(s)
 	if err != nil {
 		return nil, err
 	}
 	c := &Client{
-		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log, token: s.token,
-		members: members, operations: newSequencer(), disconnected: make(chan struct{}),
+		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log,
+		links: links, operations: newSequencer(), disconnected: make(chan struct{}),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
+	if s.token.read != nil {
+		c.spawn(c.followToken)
+	}
+	if s.token.read != nil || s.tls.files != nil || s.tls.certificateCanChange {
+		c.spawn(c.followCredentials)
+	}
 	return c, nil
 }
 
@@ -69,7 +74,7 @@ func (c *Client) Close() error {
 		c.spawnMu.Unlock()
 		disconnect := sync.OnceFunc(func() {
 			close(c.disconnected)
-			c.members.close()
+			c.links.close()
 		})
 		timer := time.AfterFunc(closeTimeout, disconnect)
 		c.goroutines.Wait()

@@ -52,12 +52,11 @@ func (c *Client) SubscribeConfig(ctx context.Context, group, name string, option
 		kind = "resolved"
 	}
 	s := &ConfigSubscription{
-		stream: c.newResumable(fmt.Sprintf("subscription to entry %.300q", group+"/"+name)),
+		stream: c.newResumable(kindSubscription, fmt.Sprintf("subscription to entry %.300q", group+"/"+name)),
 		key:    &pb.ConfigKey{Group: group, Name: name}, instance: options.instance(),
 		cache: newCacheFile(options.CacheDir, kind, c.namespace, group, name), cacheSecrets: options.CacheSecrets,
 		resolve: options.Resolve, apply: apply, started: make(chan struct{}),
 	}
-	s.stream.outlastsRefusal = true
 	s.markStarted = sync.OnceFunc(func() { close(s.started) })
 	if options.CacheDir != "" {
 		s.stream.afterCacheDelay(ctx, s.startFromCache)
@@ -92,6 +91,13 @@ func (s *ConfigSubscription) Unresolved() error {
 // Context returns a context that ends when the subscription is closed or fails. context.Cause returns the reason.
 func (s *ConfigSubscription) Context() context.Context { return s.stream.ctx }
 
+// Stale reports whether the subscription is not known to be current: the client has no connection, has started from
+// the cache, or has lost its permission.
+func (s *ConfigSubscription) Stale() bool { return s.stream.stale() }
+
+// Err returns nil while the subscription runs, [ErrClosed] after Close, and otherwise the error that has ended it.
+func (s *ConfigSubscription) Err() error { return s.stream.err() }
+
 // Close ends the subscription. It does not wait for a call of apply that is in progress, so apply may call it.
 func (s *ConfigSubscription) Close() { s.stream.close() }
 
@@ -107,12 +113,11 @@ func (s *ConfigSubscription) startCommand() *pb.SubscriptionCommand {
 	return &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Config{Config: request}}
 }
 
-func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func()) error {
-	sub, err := s.stream.subscribe(ctx, m, s.startCommand())
+func (s *ConfigSubscription) run(ctx context.Context) error {
+	sub, err := s.stream.subscribe(ctx, s.startCommand())
 	if err != nil {
 		return err
 	}
-	defer sub.close()
 	var ackDue <-chan time.Time // Not nil while s.last has yet to be sent.
 	for inStep := false; s.stream.err() == nil; {
 		update, err := sub.next(ctx, ackDue)
@@ -130,7 +135,9 @@ func (s *ConfigSubscription) run(ctx context.Context, m *member, responded func(
 		if s.resolve && !message.Resolved {
 			return errorf("NOT_READY", "the member is too old to resolve placeholders in a subscription; upgrade it")
 		}
-		responded()
+		if message.InStep || !s.synced && len(message.Changes) > 0 {
+			s.stream.caughtUp()
+		}
 		s.handle(message)
 		// The end of the snapshot is acknowledged too, because a new member does not know what this instance runs.
 		if inStep = inStep || message.InStep; inStep && s.last.GetVersion() > 0 {

@@ -52,18 +52,6 @@ const (
 	codeUnimplemented  Code = "UNIMPLEMENTED"
 )
 
-// memberFault reports whether another member might serve the same request.
-func (c Code) memberFault() bool {
-	switch c {
-	case ErrUnreachable, ErrOutcomeUnknown, codeConnectionLost, codeDeadline, codeOverloaded,
-		"NO_LEADER", "NOT_READY", "REVISION_NOT_REACHED":
-		return true
-	}
-	return false
-}
-
-func (c Code) retryable() bool { return c.memberFault() || c == "QUOTA_RATE" }
-
 // starting reports whether a member that is still starting responds with this code.
 func (c Code) starting() bool {
 	return c == "NO_LEADER" || c == "NOT_READY" || c == "REVISION_NOT_REACHED"

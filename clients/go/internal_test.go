@@ -17,8 +17,41 @@ import (
 
 // StartWithFirstMember lets a test decide which member fails.
 func (c *Client) StartWithFirstMember() *Client {
-	c.members.current.Store(c.members.all[0])
+	c.links.mu.Lock()
+	defer c.links.mu.Unlock()
+	c.links.current = c.links.endpoints[0]
 	return c
+}
+
+// KnowsPrincipal reports whether the client has learned whose token it has.
+func (c *Client) KnowsPrincipal() bool { return c.links.token.current().principal.Load() != nil }
+
+// WithLookup replaces DNS.
+func WithLookup(lookup func(context.Context, string) ([]string, error)) Option {
+	return func(s *settings) { s.lookup = lookup }
+}
+
+func TestRetriesMatchTheSharedTable(t *testing.T) {
+	content, err := os.ReadFile("../cases/retries.tsv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := 0
+	for _, line := range strings.Split(strings.TrimSpace(string(content)), "\n") {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		rows++
+		columns := strings.Split(line, "\t")
+		for kind, want := range columns[1:] {
+			if got := Code(columns[0]).reaction(workKind(kind)); string(got) != want {
+				t.Errorf("%s, column %d: got %s, want %s", columns[0], kind+1, got, want)
+			}
+		}
+	}
+	if rows != len(retries)+1 { // The last row is for all other codes.
+		t.Errorf("the file has %d rows, and the client %d", rows, len(retries)+1)
+	}
 }
 
 // ExpireLocally has the effect of an outage that lasts for the TTL.
@@ -49,7 +82,7 @@ func TestClientsSpreadOverMembers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first[client.members.pick(nil).address] = true
+		first[client.links.current.address] = true
 		client.Close()
 	}
 	if len(first) != 3 {

@@ -13,6 +13,19 @@ import (
 // renewalInterval is capped, so that the holder of a long TTL soon learns of a revocation or a restore.
 func renewalInterval(ttl time.Duration) time.Duration { return min(ttl/3, 30*time.Second) }
 
+// releasePeriod is how long the client tries to release what it has given up, unless the TTL is longer. After an outage
+// the cluster restarts the TTL, so a lock or an instance would otherwise linger.
+const releasePeriod = 10 * time.Minute
+
+// keepReleasing repeats a revocation or deregistration that has failed with err.
+func (c *Client) keepReleasing(ttl time.Duration, err error, send func(context.Context, caller) error) {
+	calls, deadline := c.callsWithin(ttl), time.Now().Add(max(ttl, releasePeriod))
+	calls.maxBackoff, calls.maxWait = maxStreamBackoff, func() time.Duration { return longestOutageWait }
+	for err != nil && c.transient(err) && time.Now().Before(deadline) && c.sleep(c.ctx, jitter(time.Second)) {
+		err = send(c.ctx, calls)
+	}
+}
+
 // release is the result of a revocation or deregistration. That runs in the background, so that it also happens if
 // the caller's context has ended.
 type release struct {
@@ -48,7 +61,6 @@ type Lease struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	revoked release
-	discard sync.Once // Revokes the lease after its loss.
 
 	mu      sync.Mutex
 	expires time.Time
@@ -107,9 +119,6 @@ func (l *Lease) Revoke(ctx context.Context) error {
 	if l.Err() == nil {
 		l.cancel(closedError("lease"))
 	}
-	if !errors.Is(l.Err(), ErrClosed) { // The cluster may still have the lease, because an outage restarts its TTL.
-		l.discard.Do(func() { l.client.spawn(func() { l.retryRevoke(l.revoke()) }) })
-	}
 	if context.Cause(ctx) == l.Err() { // The caller has passed the lease's own context, which has just ended.
 		ctx = context.WithoutCancel(ctx)
 	}
@@ -132,22 +141,16 @@ func (l *Lease) lose(err *Error) {
 func (l *Lease) run() {
 	c := l.client
 	l.keepAlive()
-	if err := l.Err(); !errors.Is(err, ErrClosed) {
-		c.log.Warn("store: lease lost", "lease", l.id, "error", err)
+	lost := !errors.Is(l.Err(), ErrClosed)
+	if lost {
+		c.log.Warn("store: lease lost", "lease", l.id, "error", l.Err())
+		l.revoked.finish(l.Err())
+	}
+	err := l.revoke(context.Background(), c.callsWithin(l.ttl))
+	if !lost {
 		l.revoked.finish(err)
-		return
 	}
-	err := l.revoke()
-	l.revoked.finish(err)
-	l.retryRevoke(err)
-}
-
-// retryRevoke repeats a failed revocation for one TTL.
-func (l *Lease) retryRevoke(err error) {
-	c, deadline := l.client, time.Now().Add(l.ttl)
-	for err != nil && c.transient(err) && time.Now().Before(deadline) && c.sleep(c.ctx, jitter(time.Second)) {
-		err = l.revoke()
-	}
+	c.keepReleasing(l.ttl, err, l.revoke)
 }
 
 // keepAlive renews the lease until its context ends.
@@ -155,25 +158,31 @@ func (l *Lease) keepAlive() {
 	c := l.client
 	watchdog := time.AfterFunc(time.Until(l.expiry()), func() { _ = l.Err() })
 	defer watchdog.Stop()
+	logged := false
+	warn := func(_ string, err *Error) {
+		if !logged && l.Err() == nil {
+			logged = true
+			c.log.Warn("store: lease renewal failed; retrying", "lease", l.id, "error", err)
+		}
+	}
 	for failures := 0; ; {
 		due := l.expiry().Add(renewalInterval(l.ttl) - l.ttl)
 		if !c.sleep(l.ctx, max(time.Until(due), backoff(failures, time.Second))) {
 			return
 		}
-		expires, err := l.renew(l.ctx, c.renewals(l.ttl, l.maxWait))
+		expires, err := l.renew(l.ctx, c.renewals(l.ttl, l.maxWait, warn))
 		switch {
 		case l.Err() != nil:
 			return
 		case err == nil:
-			failures = 0
+			failures, logged = 0, false
 			l.mu.Lock()
 			l.expires = expires
 			l.mu.Unlock()
 			watchdog.Reset(time.Until(expires))
 		case c.transient(err):
-			if failures++; failures == 1 {
-				c.log.Warn("store: lease renewal failed; retrying", "lease", l.id, "error", err)
-			}
+			failures++
+			warn("", translate(err, true))
 		default:
 			l.lose(translate(err, true))
 		}
@@ -184,27 +193,25 @@ func (l *Lease) keepAlive() {
 func (l *Lease) maxWait() time.Duration { return time.Until(l.expiry()) / 2 }
 
 // renew renews the lease once, and returns its new expiry.
-func (l *Lease) renew(ctx context.Context, calls caller) (expires time.Time, err error) {
-	err = calls.retry(ctx, func(ctx context.Context, m *member) (bool, error) {
-		sent := time.Now()
-		ttlMs, err := l.sendRenewal(ctx, m)
-		expires = sent.Add(time.Duration(ttlMs) * time.Millisecond)
-		return true, err
-	})
-	return expires, err
+func (l *Lease) renew(ctx context.Context, calls caller) (time.Time, error) {
+	winner, err := calls.retry(ctx, func(ctx context.Context, a *attempt) (any, error) { return l.sendRenewal(ctx, a.link.calls) })
+	if err != nil {
+		return time.Time{}, err
+	}
+	return winner.began.Add(time.Duration(winner.result.(int64)) * time.Millisecond), nil
 }
 
-func (l *Lease) sendRenewal(ctx context.Context, m *member) (ttlMs int64, err error) {
+func (l *Lease) sendRenewal(ctx context.Context, conn *connection) (ttlMs int64, err error) {
 	l.mu.Lock()
 	grant := l.grant
 	l.mu.Unlock()
 	if grant != nil {
-		reply, err := pb.NewLocksClient(m.calls).RenewLock(ctx, grant)
+		reply, err := pb.NewLocksClient(conn).RenewLock(ctx, grant)
 		return reply.GetTtlMs(), err
 	}
-	stream, err := pb.NewLeaseClient(m.calls).KeepAlive(ctx)
+	stream, err := pb.NewLeaseClient(conn).KeepAlive(ctx)
 	if err != nil {
-		return 0, err
+		return 0, translate(err, false)
 	}
 	err = stream.Send(&pb.LeaseKeepAliveRequest{Namespace: l.client.namespace, LeaseIds: []int64{l.id}})
 	if err != nil && err != io.EOF {
@@ -222,9 +229,8 @@ func (l *Lease) sendRenewal(ctx context.Context, m *member) (ttlMs int64, err er
 	return reply.Results[0].TtlMs, nil
 }
 
-func (l *Lease) revoke() error {
-	ctx := context.Background()
-	_, err := write(ctx, l.client.callsWithin(l.ttl), func(conn caller, id *pb.OperationId) (*pb.LeaseRevokeResponse, error) {
+func (l *Lease) revoke(ctx context.Context, calls caller) error {
+	_, err := write(ctx, calls, func(conn caller, id *pb.OperationId) (*pb.LeaseRevokeResponse, error) {
 		return pb.NewLeaseClient(conn).Revoke(ctx, &pb.LeaseRevokeRequest{Namespace: conn.namespace, Operation: id, LeaseId: l.id})
 	})
 	if errors.Is(err, ErrLeaseNotFound) {

@@ -84,32 +84,70 @@ func abandon(lease *Lease, err *Error) error {
 	return history.result(err)
 }
 
-func (c *Client) awaitGrant(ctx context.Context, request *pb.LockRequest, lease *Lease) (reply *pb.LockResponse, err error) {
-	wait := c.newResumable(fmt.Sprintf("wait for lock %.200q", request.Name))
-	defer wait.close()
-	defer context.AfterFunc(ctx, func() { wait.cancel(contextError(ctx.Err())) })()
-	defer context.AfterFunc(lease.ctx, wait.close)()
-	wait.establish()
-	abandoned := 0 // Earlier requests that a slow member may still process.
-	err = wait.run(func(ctx context.Context, m *member, responded func()) (err error) {
-		responded() // A member sends nothing before the grant.
-		if reply, err = pb.NewLocksClient(m.waits).Lock(ctx, request); err == nil {
-			return nil
-		}
-		switch code := translate(err, true).Code; {
-		case code == ErrWaitTimeout:
-			return errRestart
-		case code == ErrLockLost && abandoned > 0: // Such a request takes the queue entry from a newer one.
-			abandoned--
-			return errRestart
-		case code == ErrLeaseNotFound:
-			lease.lose(translate(err, true))
-		case code.ambiguous():
-			abandoned++
-		}
-		return err
+// lockWait waits for a lock. When it moves to another link, its earlier request stays open until the new one has taken
+// over the queue entry, because cancelling it would remove the entry.
+type lockWait struct {
+	stream    *resumable
+	request   *pb.LockRequest
+	lease     *Lease
+	reply     *pb.LockResponse
+	abandoned int // Earlier requests that a slow member may still process.
+}
+
+func (c *Client) awaitGrant(ctx context.Context, request *pb.LockRequest, lease *Lease) (*pb.LockResponse, error) {
+	w := &lockWait{stream: c.newResumable(kindWatch, fmt.Sprintf("wait for lock %.200q", request.Name)), request: request, lease: lease}
+	defer w.stream.close()
+	defer context.AfterFunc(ctx, func() { w.stream.cancel(contextError(ctx.Err())) })()
+	defer context.AfterFunc(lease.ctx, w.stream.close)()
+	w.stream.establish()
+	err := w.stream.run(w.run)
+	return w.reply, err
+}
+
+func (w *lockWait) run(ctx context.Context) (err error) {
+	// A member sends nothing before the grant, so another call shows that the connection works.
+	a, err := open(ctx, w.stream, func(ctx context.Context, a *attempt) (*attempt, error) {
+		return a, a.link.checkWaits(ctx, a.token)
 	})
-	return reply, err
+	if err != nil {
+		return err
+	}
+	w.reply, err = w.send(ctx, a)
+	if err == nil {
+		return nil
+	}
+	switch code := translate(err, true).Code; {
+	case code == ErrWaitTimeout:
+		return errRestart
+	case code == ErrLockLost && w.abandoned > 0: // Such a request takes the queue entry from a newer one.
+		w.abandoned--
+		return errRestart
+	case code == ErrLeaseNotFound:
+		w.lease.lose(translate(err, true))
+	case code.ambiguous():
+		w.abandoned++
+	}
+	return err
+}
+
+// send returns when ctx ends, but the request lasts until the whole wait does.
+func (w *lockWait) send(ctx context.Context, a *attempt) (*pb.LockResponse, error) {
+	links := w.stream.client.links
+	var reply *pb.LockResponse
+	result := make(chan error, 1)
+	links.share(a.link)
+	go func() {
+		defer links.release(a.link)
+		var err error
+		reply, err = pb.NewLocksClient(a.link.waits).Lock(a.credential.in(w.stream.ctx), w.request)
+		result <- err
+	}()
+	select {
+	case err := <-result:
+		return reply, err
+	case <-ctx.Done():
+		return nil, contextError(ctx.Err())
+	}
 }
 
 func hostname() string {

@@ -26,7 +26,7 @@ type Observer struct {
 
 // Observe observes an election or a lock.
 func (c *Client) Observe(ctx context.Context, name string) (*Observer, error) {
-	o := &Observer{stream: c.newResumable(fmt.Sprintf("observer of %.200q", name)), name: name, latest: make(chan *Leader, 1), token: -1}
+	o := &Observer{stream: c.newResumable(kindWatch, fmt.Sprintf("observer of %.200q", name)), name: name, latest: make(chan *Leader, 1), token: -1}
 	if err := o.stream.start(ctx, o.run); err != nil {
 		return nil, err
 	}
@@ -38,33 +38,49 @@ func (o *Observer) Next(ctx context.Context) (*Leader, error) {
 	return receive(ctx, o.stream, o.latest)
 }
 
+// Stale reports whether the observer is not known to be current: the client has no connection, or its member is behind.
+func (o *Observer) Stale() bool { return o.stream.stale() }
+
+// Err returns nil while the observer runs, [ErrClosed] after Close, and otherwise the error that has ended it.
+func (o *Observer) Err() error { return o.stream.err() }
+
 // Close ends the observation.
 func (o *Observer) Close() { o.stream.close() }
 
-func (o *Observer) run(ctx context.Context, m *member, responded func()) error {
+func (o *Observer) run(ctx context.Context) error {
 	request := &pb.ObserveLockRequest{Namespace: o.stream.client.namespace, Name: o.name}
 	if err := checkRequest(o.stream, request); err != nil {
 		return err
 	}
-	stream, err := pb.NewLocksClient(m.waits).ObserveLock(ctx, request)
-	if err != nil {
-		return translate(err, false)
-	}
-	for {
-		message, err := stream.Recv()
+	messages, err := open(ctx, o.stream, func(ctx context.Context, a *attempt) (started[*pb.ObserveLockResponse], error) {
+		stream, err := pb.NewLocksClient(a.link.waits).ObserveLock(ctx, request)
 		if err != nil {
-			return err
+			return started[*pb.ObserveLockResponse]{}, translate(err, false)
 		}
-		responded()
-		if revision := message.Header.GetRevision(); revision >= o.revision { // A new member may be behind.
-			o.revision = revision
-			o.report(message.Holder)
-		}
+		return receiveFirst(stream)
+	})
+	if err != nil {
+		return err
 	}
+	return messages.each(func(message *pb.ObserveLockResponse) error {
+		switch revision := message.Header.GetRevision(); {
+		case revision >= o.revision:
+			o.revision = revision
+			o.stream.caughtUp()
+			o.report(message.Holder)
+		case o.reported(message.Holder): // A new member may be behind, and sends no more if the leader stays.
+			o.stream.caughtUp()
+		}
+		return nil
+	})
+}
+
+func (o *Observer) reported(holder *pb.LockHolder) bool {
+	return holder.GetToken() == o.token && holder.GetValueRevision() == o.valueRevision
 }
 
 func (o *Observer) report(holder *pb.LockHolder) {
-	if holder.GetToken() == o.token && holder.GetValueRevision() == o.valueRevision {
+	if o.reported(holder) {
 		return
 	}
 	o.token, o.valueRevision = holder.GetToken(), holder.GetValueRevision()

@@ -50,12 +50,13 @@ type proxy struct {
 	address string
 	node    grpc.ClientConnInterface
 
-	mu       sync.Mutex
-	fault    fault
-	older    bool // The member does not know ConfigSubscription.resolve.
-	cancels  []context.CancelCauseFunc
-	calls    map[string]int    // By method name, without the service.
-	requests map[string][]byte // The last one of each method.
+	mu        sync.Mutex
+	fault     fault
+	principal func(context.Context) string // Replaces the node's response to WhoAmI.
+	older     bool                         // The member does not know ConfigSubscription.resolve.
+	cancels   []context.CancelCauseFunc
+	calls     map[string]int    // By method name, without the service.
+	requests  map[string][]byte // The last one of each method.
 }
 
 var tolerantPings = grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true})
@@ -135,7 +136,7 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 			return err
 		}
 		p.mu.Lock()
-		fault, older := p.fault, p.older
+		fault, older, principal := p.fault, p.older, p.principal
 		if !isResponse {
 			p.requests[method] = message.ProtoReflect().GetUnknown()
 		}
@@ -144,6 +145,9 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 			if err := fault(ctx, method, isResponse); err != nil {
 				return err
 			}
+		}
+		if principal != nil && method == "WhoAmI" && isResponse {
+			message.ProtoReflect().SetUnknown(must(proto.Marshal(&pb.WhoAmIResponse{Principal: principal(ctx)})))
 		}
 		if older && method == "Subscribe" && !isResponse {
 			dropResolve(message)

@@ -25,10 +25,12 @@ type Registration struct {
 	cancel       context.CancelCauseFunc
 	deregistered release
 	draining     atomic.Bool
+	current      atomic.Bool // The last heartbeat has found the instance, and no attempt has failed since.
 
 	// Only the heartbeat goroutine uses these fields, once it has started.
 	registered bool // A registration has succeeded. Before that, the cluster may have the instance of a predecessor.
 	uncertain  bool // A registration had an unknown outcome, and may still be in flight.
+	logged     Code // The last failure since a successful heartbeat.
 	replaced   bool // Another process has registered the same instance.
 }
 
@@ -65,7 +67,7 @@ func (c *Client) register(ctx context.Context, instance Instance, ttl time.Durat
 		sent = sent.Add(-ttl)
 	} else if err != nil {
 		if r.uncertain {
-			c.spawn(func() { _ = r.deregister() }) // If this fails too, the instance expires.
+			c.spawn(r.release)
 		}
 		return nil, err
 	}
@@ -79,6 +81,14 @@ func (c *Client) register(ctx context.Context, instance Instance, ttl time.Durat
 // Context returns a context that ends when the heartbeats stop: on deregistration, or when the cluster refuses a token
 // that cannot be replaced, or an invalid instance. context.Cause returns the reason.
 func (r *Registration) Context() context.Context { return r.ctx }
+
+// Stale reports whether the instance is not known to be registered: a heartbeat has failed, or another process has
+// registered the same instance.
+func (r *Registration) Stale() bool { return !r.current.Load() || r.Err() != nil }
+
+// Err returns nil while the client sends heartbeats, [ErrClosed] after Deregister, and otherwise the error that has
+// stopped them.
+func (r *Registration) Err() error { return context.Cause(r.ctx) }
 
 // Drain stops new traffic to the instance, waits for the grace period, and deregisters the instance. Keep serving
 // until it returns. The instance is also deregistered if a step fails or ctx ends.
@@ -95,8 +105,8 @@ func (r *Registration) Drain(ctx context.Context, grace time.Duration) error {
 	return r.Deregister(ctx)
 }
 
-// Deregister stops the heartbeats and removes the instance. If ctx ends, the request goes on in the background. If the
-// request fails, the instance expires.
+// Deregister stops the heartbeats and removes the instance. If ctx ends or the cluster is unavailable, the client goes on
+// trying in the background.
 func (r *Registration) Deregister(ctx context.Context) error {
 	r.cancel(closedError("registration"))
 	return r.deregistered.wait(ctx)
@@ -105,25 +115,35 @@ func (r *Registration) Deregister(ctx context.Context) error {
 func (r *Registration) run(registered time.Time) {
 	c := r.client
 	due := registered.Add(renewalInterval(r.ttl))
-	var logged Code
 	for failures := 0; c.sleep(r.ctx, time.Until(due)); {
 		due = time.Now().Add(renewalInterval(r.ttl))
 		switch err := r.heartbeat(); {
 		case err == nil || r.ctx.Err() != nil:
-			failures, logged = 0, ""
+			failures, r.logged = 0, ""
 		case errors.Is(err, ErrUnauthenticated) && !c.transient(err), errors.Is(err, ErrInvalidArgument), errors.Is(err, ErrTooLarge):
 			c.log.Error("store: heartbeats stopped", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
 			r.cancel(err)
 		default:
 			failures++
-			if code := translate(err, true).Code; code != logged {
-				logged = code
-				c.log.Warn("store: heartbeat failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
-			}
+			r.failed("", translate(err, true))
 			due = time.Now().Add(backoff(failures, time.Second))
 		}
 	}
-	r.deregistered.finish(r.deregister())
+	r.release()
+}
+
+func (r *Registration) failed(_ string, err *Error) {
+	r.current.Store(false)
+	if err.Code != r.logged && !(err.Code.memberFault() && r.logged.memberFault()) && r.Err() == nil {
+		r.logged = err.Code
+		r.client.log.Warn("store: heartbeat failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
+	}
+}
+
+func (r *Registration) release() {
+	err := r.deregister(context.Background(), r.client.callsWithin(r.ttl))
+	r.deregistered.finish(err)
+	r.client.keepReleasing(r.ttl, err, r.deregister)
 }
 
 func (r *Registration) heartbeat() error {
@@ -132,7 +152,7 @@ func (r *Registration) heartbeat() error {
 	}
 	c := r.client
 	request := &pb.HeartbeatRequest{Namespace: c.namespace, Refs: []*pb.InstanceRef{r.ref}}
-	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl, r.maxWait)).Heartbeat(r.ctx, request)
+	reply, err := pb.NewDiscoveryClient(c.renewals(r.ttl, r.maxWait, r.failed)).Heartbeat(r.ctx, request)
 	if err != nil || len(reply.Outcomes) != 1 {
 		return err
 	}
@@ -142,6 +162,7 @@ func (r *Registration) heartbeat() error {
 		c.log.Warn("store: another process has registered this instance", "service", r.ref.Service, "instance", r.ref.Id)
 	}
 	r.replaced = replaced
+	r.current.Store(!replaced && reply.Outcomes[0] != pb.HeartbeatOutcome_HEARTBEAT_OUTCOME_UNKNOWN)
 	if reply.Outcomes[0] == pb.HeartbeatOutcome_HEARTBEAT_OUTCOME_UNKNOWN {
 		return r.register(r.ctx)
 	}
@@ -161,6 +182,7 @@ func (r *Registration) register(ctx context.Context) error {
 			request := &pb.RegisterRequest{Namespace: conn.namespace, Operation: id, Instance: instance, Registration: r.ref.Registration}
 			return pb.NewDiscoveryClient(conn).Register(ctx, request)
 		})
+		r.current.Store(err == nil)
 		r.registered = r.registered || err == nil
 		r.uncertain = r.uncertain || errors.Is(err, ErrOutcomeUnknown)
 		if instance.Draining == r.draining.Load() {
@@ -172,14 +194,13 @@ func (r *Registration) register(ctx context.Context) error {
 // deregister removes the instance. An uncertain registration may arrive later, until a write has acknowledged its
 // operation id. The first request does that, unless an older write is in flight, and the second removes a registration
 // that arrived just before. An instance that escapes both gets no heartbeats, and expires.
-func (r *Registration) deregister() error {
-	ctx := context.Background()
+func (r *Registration) deregister(ctx context.Context, calls caller) error {
 	send := func(conn caller, id *pb.OperationId) (*pb.DeregisterResponse, error) {
 		return pb.NewDiscoveryClient(conn).Deregister(ctx, &pb.DeregisterRequest{Namespace: conn.namespace, Operation: id, Ref: r.ref})
 	}
-	_, err := write(ctx, r.client.callsWithin(r.ttl), send)
+	_, err := write(ctx, calls, send)
 	if r.uncertain {
-		_, _ = write(ctx, r.client.callsWithin(r.ttl), send)
+		_, _ = write(ctx, calls, send)
 	}
 	return err
 }

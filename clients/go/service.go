@@ -26,10 +26,9 @@ type Service struct {
 // list from [WithServiceCache] if the cluster does not respond.
 func (c *Client) SubscribeService(ctx context.Context, name string) (*Service, error) {
 	s := &Service{
-		stream: c.newResumable(fmt.Sprintf("subscription to service %.200q", name)),
+		stream: c.newResumable(kindSubscription, fmt.Sprintf("subscription to service %.200q", name)),
 		name:   name, changed: make(chan struct{}, 1), state: newServiceState(),
 	}
-	s.stream.outlastsRefusal = true
 	if c.serviceCache != "" {
 		cache := newCacheFile(c.serviceCache, "service", c.namespace, name)
 		s.unsaved = make(chan *pb.WatchServicesResponse, 1)
@@ -65,10 +64,17 @@ func (s *Service) Pick() (Instance, error) {
 // Context returns a context that ends when the list is no longer updated. context.Cause returns the reason.
 func (s *Service) Context() context.Context { return s.stream.ctx }
 
+// Stale reports whether the subscription is not known to be current: the client has no connection, has started from
+// the cache, or has lost its permission.
+func (s *Service) Stale() bool { return s.stream.stale() }
+
+// Err returns nil while the subscription runs, [ErrClosed] after Close, and otherwise the error that has ended it.
+func (s *Service) Err() error { return s.stream.err() }
+
 // Close ends the subscription.
 func (s *Service) Close() { s.stream.close() }
 
-func (s *Service) run(ctx context.Context, m *member, responded func()) error {
+func (s *Service) run(ctx context.Context) error {
 	c := s.stream.client
 	request := &pb.WatchServicesRequest{
 		Namespace: c.namespace, Scope: &pb.WatchServicesRequest_Service{Service: s.name}, AtLeastRevision: c.revision.Load(),
@@ -76,17 +82,15 @@ func (s *Service) run(ctx context.Context, m *member, responded func()) error {
 	if s.state.checksum != 0 {
 		request.Known = []*pb.KnownService{{Service: s.name, Revision: s.state.summary.GetLastChangeRevision(), Checksum: s.state.checksum}}
 	}
-	sub, err := s.stream.subscribe(ctx, m, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Services{Services: request}})
+	sub, err := s.stream.subscribe(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Services{Services: request}})
 	if err != nil {
 		return err
 	}
-	defer sub.close()
 	for state := newServiceState(); s.stream.err() == nil; {
 		update, err := sub.next(ctx, nil)
 		if err != nil {
 			return err
 		}
-		responded()
 		message := update.GetServices()
 		if len(message.GetResumed()) > 0 {
 			*state = serviceState{maps.Clone(s.state.instances), s.state.summary, s.state.checksum}
@@ -101,6 +105,7 @@ func (s *Service) run(ctx context.Context, m *member, responded func()) error {
 				replace(s.unsaved, state.toProto())
 			}
 			s.usable.Store(state.usable())
+			s.stream.caughtUp()
 			s.notify()
 		}
 	}

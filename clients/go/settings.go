@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"crypto/tls"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -12,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc"
 )
 
 const (
@@ -55,6 +56,23 @@ func WithCertificate(certFile, keyFile string) Option {
 // WithToken sets the token, or with "@FILE" a file that is read again when it changes. It overrides STORE_TOKEN.
 func WithToken(token string) Option { return override("STORE_TOKEN", token) }
 
+// WithTokenFunc gets the token from a function, for example from an identity provider. It overrides [WithToken] and
+// STORE_TOKEN.
+func WithTokenFunc(token TokenFunc) Option { return func(s *settings) { s.tokenFunc = token } }
+
+// WithTLSConfig turns on TLS with a copy of config. It overrides the other options and variables for TLS. To renew the
+// client certificate, set GetClientCertificate: the client calls it for a new connection, and opens one whenever half
+// of the certificate's remaining time has passed.
+func WithTLSConfig(config *tls.Config) Option {
+	return func(s *settings) { s.tlsConfig = config.Clone() }
+}
+
+// WithDialOptions adds options to each gRPC connection, such as interceptors, a stats handler or a dialer. Set
+// credentials only with the other options: the client must know them to renew connections and to repeat writes safely.
+func WithDialOptions(options ...grpc.DialOption) Option {
+	return func(s *settings) { s.dialOptions = append(s.dialOptions, options...) }
+}
+
 // WithLogger sets the logger for failures in the background. The default is slog.Default().
 func WithLogger(log *slog.Logger) Option { return func(s *settings) { s.log = log } }
 
@@ -69,7 +87,11 @@ type settings struct {
 	endpoints    []string
 	timeout      time.Duration
 	namespace    string
-	transport    credentials.TransportCredentials
+	tlsConfig    *tls.Config
+	tokenFunc    TokenFunc
+	dialOptions  []grpc.DialOption
+	lookup       lookupFunc
+	tls          *tlsSource
 	token        *tokenSource
 }
 
@@ -95,7 +117,7 @@ var (
 )
 
 func loadSettings(options []Option) (s *settings, err error) {
-	s = &settings{overrides: map[string]string{}}
+	s = &settings{overrides: map[string]string{}, lookup: net.DefaultResolver.LookupHost}
 	for _, option := range options {
 		option(s)
 	}
@@ -114,10 +136,15 @@ func loadSettings(options []Option) (s *settings, err error) {
 	if s.timeout, err = parseTimeout(cmp.Or(s.get("STORE_TIMEOUT"), "5s")); err != nil {
 		return nil, err
 	}
-	if s.transport, err = transportCredentials(s); err != nil {
+	// gRPC accepts options only if they have transport credentials, which the client's own would silently replace.
+	if conn, err := grpc.NewClient("passthrough:///unused", s.dialOptions...); err == nil {
+		conn.Close()
+		return nil, errorf(ErrInvalidArgument, "WithDialOptions has transport credentials; use WithTLSConfig instead")
+	}
+	if s.tls, err = newTLSSource(s); err != nil {
 		return nil, err
 	}
-	s.token, err = newTokenSource(s.get("STORE_TOKEN"))
+	s.token, err = newTokenSource(s)
 	return s, err
 }
 

@@ -2,9 +2,9 @@ package store
 
 import (
 	"context"
-	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,30 +15,35 @@ const (
 	stableStreamAge = 5 * time.Second
 )
 
-// errRestart makes a stream start again at once. It says nothing about the member.
-var errRestart = errors.New("restart the stream")
+// errRestart makes a stream start again at once. It says nothing about the member, and does not make the stream stale.
+var errRestart = errorf("RESTART", "restart the stream")
 
-// streamFunc runs a stream on one member until it fails. It calls responded for each message.
-type streamFunc func(ctx context.Context, m *member, responded func()) error
+// streamFunc opens a stream with [open], and reads it until it fails. Its context ends when the stream must move.
+type streamFunc func(context.Context) error
 
-// resumable keeps a watch, subscription, observer or lock wait running across failures of members.
+// resumable keeps a watch, subscription, observer or lock wait running. It has the client's only loop that reopens streams.
 type resumable struct {
 	client *Client
 	what   string
+	kind   workKind
 	ctx    context.Context // Its cause says why the stream has ended for good.
 	cancel context.CancelCauseFunc
 
-	established chan struct{} // Closed once the initial state has arrived.
+	established chan struct{} // Closed once the initial state has arrived, from the cluster or a cache.
 	establish   func()
-	// An application may never notice the end of a subscription, so that keeps trying after a permission or quota is lost.
-	outlastsRefusal bool
+	current     atomic.Bool // The stream has caught up since its last failure.
+
+	// Only the stream's goroutine uses these fields.
+	opened    *attempt // The attempt that has opened the running stream, if any.
+	interrupt context.CancelCauseFunc
+	failures  int // Since the stream was last stable.
 
 	mu      sync.Mutex
 	history attemptHistory
 }
 
-func (c *Client) newResumable(what string) *resumable {
-	r := &resumable{client: c, what: what, established: make(chan struct{})}
+func (c *Client) newResumable(kind workKind, what string) *resumable {
+	r := &resumable{client: c, kind: kind, what: what, established: make(chan struct{})}
 	r.ctx, r.cancel = context.WithCancelCause(c.ctx)
 	r.establish = sync.OnceFunc(func() { close(r.established) })
 	return r
@@ -46,13 +51,24 @@ func (c *Client) newResumable(what string) *resumable {
 
 func (r *resumable) close() { r.cancel(closedError(r.what)) }
 
-func (r *resumable) err() error { return context.Cause(r.ctx) }
+// err also looks at the client, whose contexts end one after the other.
+func (r *resumable) err() error {
+	if err := context.Cause(r.ctx); err != nil {
+		return err
+	}
+	return context.Cause(r.client.ctx)
+}
+
+// caughtUp notes that the stream has the cluster's current state.
+func (r *resumable) caughtUp() { r.current.Store(true) }
+
+func (r *resumable) stale() bool { return !r.current.Load() || r.err() != nil }
 
 // start runs the stream in the background, and waits until it is established. After an error, the stream is closed.
 func (r *resumable) start(ctx context.Context, stream streamFunc) error {
 	r.client.spawn(func() {
 		err := r.run(stream)
-		if r.ctx.Err() == nil && isClosed(r.established) {
+		if r.err() == nil && isClosed(r.established) {
 			r.client.log.Error("store: stream failed permanently", "stream", r.what, "error", err)
 		}
 		r.cancel(err)
@@ -81,75 +97,114 @@ func (r *resumable) run(stream streamFunc) error {
 	if c.streams.Add(1) > maxStreams {
 		return errorf(ErrTooLarge, "the client has %d watches, subscriptions and lock waits; close some, or watch a prefix", maxStreams)
 	}
-	var failed *member
-	for failures := 0; r.ctx.Err() == nil; {
-		m, token, began := c.members.pick(failed), c.token.current(), time.Now()
-		responded, failure := r.attempt(m, failures, stream)
-		if failure == nil {
+	for r.err() == nil {
+		err := r.runOnce(stream)
+		if err == nil {
 			return nil
 		}
-		if failed = nil; failure == errRestart || r.ctx.Err() != nil {
+		if err == errRestart || r.err() != nil {
 			continue
 		}
-		err := translate(failure, true)
-		transient := c.transient(err) || r.outlastsRefusal && (err.Code == ErrPermissionDenied || err.Code == "QUOTA_EXCEEDED")
-		if !err.Code.retryable() && !c.token.replaces(token, err) && !(isClosed(r.established) && transient) {
+		address := "the cluster"
+		if a := r.opened; a != nil {
+			address, err = a.link.endpoint.address, a.link.explain(err, a.token)
+			c.links.failed(a.link, err.Code, longestOutageWait)
+			if time.Since(a.began) > stableStreamAge {
+				r.failures = 0
+			}
+			if err.Code == ErrUnauthenticated && c.links.replaced(r.ctx, a.link, a.token) {
+				continue
+			}
+		}
+		kind := kindCall
+		if isClosed(r.established) {
+			kind = r.kind
+		}
+		if !c.retries(kind, err.Code) {
 			return err
 		}
-		if err.Code.memberFault() && !(err.Code.starting() && c.members.outage.remaining(m, longestOutageWait) > 0) {
-			failed = m
-			c.members.leave(m)
-		}
-		if responded && time.Since(began) > stableStreamAge {
-			failures = 0
-		}
-		r.record(m, err, failures)
-		c.sleep(r.ctx, backoff(failures, maxStreamBackoff))
-		failures++
+		r.record(address, err)
+		c.sleep(r.ctx, backoff(r.failures-1, maxStreamBackoff))
 	}
 	return r.err()
 }
 
-// attempt runs the stream once. It gives up if the first message is late, or a call finds the member unresponsive.
-func (r *resumable) attempt(m *member, failures int, stream streamFunc) (bool, error) {
+func (r *resumable) runOnce(stream streamFunc) *Error {
 	ctx, cancel := context.WithCancelCause(r.ctx)
 	defer cancel(nil)
-	giveUp := func() { cancel(errorf(codeDeadline, "no response in time")) }
-	defer m.onUnresponsive(giveUp)()
-	// The timeout grows, so that the stream also starts on a cluster that is slow.
-	timeout := min(r.client.calls().perAttempt, 5*time.Second) * time.Duration(1+min(failures/3, 3))
-	timer := time.AfterFunc(max(timeout, r.client.members.outage.remaining(m, longestOutageWait)), giveUp)
-	defer timer.Stop()
-	responded := false
-	err := stream(ctx, m, func() {
-		if !responded {
-			responded = true
-			timer.Stop()
+	r.opened, r.interrupt = nil, cancel
+	switch err := stream(ctx); {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return translate(context.Cause(ctx), true)
+	default:
+		return streamError(err)
+	}
+}
+
+func streamError(err error) *Error {
+	if err == io.EOF {
+		return errorf(codeConnectionLost, "the member closed the stream")
+	}
+	return translate(err, true)
+}
+
+// open starts a stream like a call, whose response is the stream's first message. The attempts may overlap, so send
+// must not change shared state. The stream lasts until the context of send ends.
+func open[S any](ctx context.Context, r *resumable, send func(context.Context, *attempt) (S, error)) (stream S, err error) {
+	calls := r.client.calls()
+	calls.total, calls.perAttempt, calls.streams = 0, min(calls.perAttempt, maxAttemptTimeout), true
+	calls.maxBackoff, calls.onFailure = maxStreamBackoff, r.record
+	calls.maxWait = func() time.Duration { return longestOutageWait }
+	winner, err := calls.retry(ctx, func(ctx context.Context, a *attempt) (any, error) { return send(ctx, a) })
+	if err != nil {
+		return stream, err
+	}
+	r.opened = winner
+	interrupt := r.interrupt
+	stop := context.AfterFunc(winner.staying, func() {
+		cause := context.Cause(winner.staying)
+		if cause != errRestart { // The stream's goroutine may be waiting for the application.
+			r.current.Store(false)
 		}
+		interrupt(cause)
 	})
-	if err != nil && ctx.Err() != nil {
-		err = context.Cause(ctx)
-	} else if err == io.EOF {
-		err = errorf(codeConnectionLost, "the member closed the stream")
-	}
-	return responded, err
+	context.AfterFunc(ctx, func() { stop() })
+	return winner.result.(S), nil
 }
 
-// record keeps a failure for the error of start. During an outage, it logs about once a minute.
-func (r *resumable) record(m *member, err *Error, failures int) {
+// started is a gRPC stream with its first message.
+type started[M any] struct {
+	stream interface{ Recv() (M, error) }
+	first  M
+}
+
+func receiveFirst[M any](stream interface{ Recv() (M, error) }) (started[M], error) {
+	first, err := stream.Recv()
+	return started[M]{stream, first}, err
+}
+
+// each passes the messages to handle, until it or the stream fails.
+func (s started[M]) each(handle func(M) error) (err error) {
+	for message := s.first; err == nil; message, err = s.stream.Recv() {
+		if err := handle(message); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// record makes the stream stale, and keeps the failure for the error of start. During an outage, it logs about once a minute.
+func (r *resumable) record(address string, err *Error) {
+	r.current.Store(false)
 	r.mu.Lock()
-	newRefusal := !err.Code.retryable() && (r.history.last == nil || r.history.last.Code != err.Code)
-	r.history.add(m, err, false)
+	newRefusal := !err.Code.memberFault() && (r.history.last == nil || r.history.last.Code != err.Code)
+	r.history.add(address, err, false)
 	r.mu.Unlock()
-	if (newRefusal || failures%40 == 0) && isClosed(r.established) {
-		r.client.log.Warn("store: stream interrupted; retrying", "stream", r.what, "member", m.address, "error", err)
+	if r.failures++; (newRefusal || r.failures%40 == 1) && isClosed(r.established) && r.err() == nil {
+		r.client.log.Warn("store: stream interrupted; retrying", "stream", r.what, "member", address, "error", err)
 	}
-}
-
-// transient reports whether background work should go on after err. A token in a file may yet be replaced.
-func (c *Client) transient(err error) bool {
-	code := translate(err, true).Code
-	return code.retryable() || code == codeInternal || code == codeCanceled || code == ErrUnauthenticated && c.token.file != ""
 }
 
 // receive waits for the next value of a stream.

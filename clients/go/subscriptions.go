@@ -16,16 +16,16 @@ const (
 	maxSubscriptionBytes = 64 << 10
 )
 
-// subscriptionStream is the gRPC stream that all subscriptions on one member share. It ends with its last subscription,
+// subscriptionStream is the gRPC stream that all subscriptions on one link share. It ends with its last subscription,
 // and never reconnects: each subscription resumes by itself, from the state that it has.
 type subscriptionStream struct {
-	member   *member
+	link     *link
 	token    *loadedToken
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
 	commands chan *pb.SubscriptionCommand
 
-	// Guarded by member.mu.
+	// Guarded by link.subscriptionsMu.
 	lastID int64
 	active map[int64]*subscription
 }
@@ -36,7 +36,8 @@ type subscription struct {
 	id     int64
 	inbox  chan *pb.SubscriptionUpdate
 	bytes  atomic.Int64 // The size of the updates in the inbox.
-	done   chan struct{}
+	done   <-chan struct{}
+	first  *pb.SubscriptionUpdate // Has been taken from the inbox, but not yet returned.
 
 	// The stream must not wait for a subscriber that runs the application's code. It closes a full inbox instead, and
 	// the subscriber starts again after the last update in it.
@@ -52,37 +53,45 @@ func checkRequest(r *resumable, request proto.Message) error {
 	return nil
 }
 
-// subscribe starts a subscription on the member's stream, which it opens if necessary.
-func (r *resumable) subscribe(ctx context.Context, m *member, start *pb.SubscriptionCommand) (*subscription, error) {
+// subscribe starts a subscription, and waits for its first update. It lasts until ctx ends.
+func (r *resumable) subscribe(ctx context.Context, start *pb.SubscriptionCommand) (*subscription, error) {
 	if err := checkRequest(r, start); err != nil {
 		return nil, err
 	}
-	c := r.client
-	token := c.token.get(tokenReloadInterval)
-	m.mu.Lock()
-	s := m.subscriptions
-	if s != nil && s.token.value != token.value {
+	return open(ctx, r, func(ctx context.Context, a *attempt) (sub *subscription, err error) {
+		sub = r.client.joinStream(ctx, a.link, a.token, start.GetConfig() != nil)
+		sub.send(ctx, &pb.SubscriptionCommand{Command: start.Command})
+		context.AfterFunc(ctx, sub.close)
+		sub.first, err = sub.next(ctx, nil)
+		return sub, err
+	})
+}
+
+// joinStream adds a subscription to the link's stream, which it opens if necessary.
+func (c *Client) joinStream(ctx context.Context, l *link, token *loadedToken, mayBlock bool) *subscription {
+	l.subscriptionsMu.Lock()
+	defer l.subscriptionsMu.Unlock()
+	s := l.subscriptions
+	if s != nil && s.token != token {
 		s.cancel(errRestart) // A stream keeps the permissions of the token that opened it.
 	}
 	if s == nil || s.ctx.Err() != nil {
-		s = &subscriptionStream{member: m, token: token, commands: make(chan *pb.SubscriptionCommand, 64), active: map[int64]*subscription{}}
+		s = &subscriptionStream{link: l, token: token, commands: make(chan *pb.SubscriptionCommand, 64), active: map[int64]*subscription{}}
 		s.ctx, s.cancel = context.WithCancelCause(c.ctx)
-		m.subscriptions = s
+		l.subscriptions = s
 		c.spawn(func() { s.cancel(s.run(c)) })
 	}
 	s.lastID++
 	sub := &subscription{
-		stream: s, id: s.lastID, mayBlock: start.GetConfig() != nil,
-		inbox: make(chan *pb.SubscriptionUpdate, inboxMessages), done: make(chan struct{}),
+		stream: s, id: s.lastID, mayBlock: mayBlock,
+		inbox: make(chan *pb.SubscriptionUpdate, inboxMessages), done: ctx.Done(),
 	}
 	s.active[sub.id] = sub
-	m.mu.Unlock()
-	sub.send(ctx, start)
-	return sub, nil
+	return sub
 }
 
 func (s *subscriptionStream) run(c *Client) error {
-	stream, err := pb.NewSubscriptionsClient(s.member.calls).Subscribe(s.ctx)
+	stream, err := pb.NewSubscriptionsClient(s.link.calls).Subscribe((&credential{token: s.token}).in(s.ctx))
 	if err != nil {
 		return translate(err, false)
 	}
@@ -93,9 +102,9 @@ func (s *subscriptionStream) run(c *Client) error {
 			return err
 		}
 		for _, update := range message.Updates {
-			s.member.mu.Lock()
+			s.link.subscriptionsMu.Lock()
 			sub := s.active[update.Id]
-			s.member.mu.Unlock()
+			s.link.subscriptionsMu.Unlock()
 			if sub != nil && !sub.overflowed {
 				sub.deliver(update)
 			}
@@ -141,6 +150,10 @@ func (sub *subscription) send(ctx context.Context, command *pb.SubscriptionComma
 
 // next waits for an update, or returns nil when wake fires. Updates that have arrived come before any error.
 func (sub *subscription) next(ctx context.Context, wake <-chan time.Time) (*pb.SubscriptionUpdate, error) {
+	if first := sub.first; first != nil {
+		sub.first = nil
+		return first, nil
+	}
 	streamDone, done := sub.stream.ctx.Done(), ctx.Done()
 	if len(sub.inbox) > 0 {
 		streamDone, done = nil, nil
@@ -166,11 +179,10 @@ func (sub *subscription) next(ctx context.Context, wake <-chan time.Time) (*pb.S
 
 func (sub *subscription) close() {
 	s := sub.stream
-	close(sub.done)
-	s.member.mu.Lock()
+	s.link.subscriptionsMu.Lock()
 	if delete(s.active, sub.id); len(s.active) == 0 {
 		s.cancel(nil)
 	}
-	s.member.mu.Unlock()
+	s.link.subscriptionsMu.Unlock()
 	sub.send(s.ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Cancel{Cancel: true}})
 }

@@ -59,7 +59,7 @@ func (c *Client) Watch(ctx context.Context, key string, options WatchOptions) (*
 		return nil, errorf(ErrInvalidArgument, "Revision: %d (expected: not negative, and 0 with Snapshot)", options.Revision)
 	}
 	w := &Watch{
-		stream: c.newResumable(fmt.Sprintf("watch of %.200q", key)), keys: selectKey(key), options: options,
+		stream: c.newResumable(kindWatch, fmt.Sprintf("watch of %.200q", key)), keys: selectKey(key), options: options,
 		updates: make(chan WatchUpdate), next: options.Revision, needSnapshot: options.Snapshot,
 	}
 	if options.Prefix {
@@ -76,32 +76,39 @@ func (w *Watch) Next(ctx context.Context) (WatchUpdate, error) {
 	return receive(ctx, w.stream, w.updates)
 }
 
+// Stale reports whether the watch is not known to be current: the client has no connection, or is catching up.
+func (w *Watch) Stale() bool { return w.stream.stale() }
+
+// Err returns nil while the watch runs, [ErrClosed] after Close, and otherwise the error that has ended it.
+func (w *Watch) Err() error { return w.stream.err() }
+
 // Close ends the watch.
 func (w *Watch) Close() { w.stream.close() }
 
-func (w *Watch) run(ctx context.Context, m *member, responded func()) error {
+func (w *Watch) run(ctx context.Context) error {
 	w.partial, w.partialBytes = WatchUpdate{}, 0
-	stream, err := pb.NewWatchClient(m.waits).Watch(ctx)
-	if err != nil {
-		return translate(err, false)
-	}
-	err = stream.Send(&pb.WatchRequest{Request: &pb.WatchRequest_Create{Create: &pb.WatchCreate{
+	create := &pb.WatchRequest{Request: &pb.WatchRequest_Create{Create: &pb.WatchCreate{
 		Namespace: w.stream.client.namespace, Keys: w.keys, StartRevision: w.next, Snapshot: w.needSnapshot,
 		ProgressIntervalMs: progressIntervalMs,
-	}}})
-	if err != nil && err != io.EOF { // After io.EOF, Recv returns the status.
+	}}}
+	messages, err := open(ctx, w.stream, func(ctx context.Context, a *attempt) (messages started[*pb.WatchResponse], err error) {
+		stream, err := pb.NewWatchClient(a.link.waits).Watch(ctx)
+		if err != nil {
+			return messages, translate(err, false)
+		}
+		if err := stream.Send(create); err != nil && err != io.EOF { // After io.EOF, Recv returns the status.
+			return messages, err
+		}
+		if messages, err = receiveFirst(stream); err == nil && create.GetCreate().StartRevision != 0 {
+			// The member responds to this once the watch has caught up. If it fails, Recv does too.
+			_ = stream.Send(&pb.WatchRequest{Request: &pb.WatchRequest_Progress{Progress: &pb.WatchProgressRequest{}}})
+		}
+		return messages, err
+	})
+	if err != nil {
 		return err
 	}
-	for {
-		message, err := stream.Recv()
-		if err != nil {
-			return err
-		}
-		responded()
-		if err := w.handle(message); err != nil {
-			return err
-		}
-	}
+	return messages.each(w.handle)
 }
 
 func (w *Watch) handle(message *pb.WatchResponse) error {
@@ -111,6 +118,7 @@ func (w *Watch) handle(message *pb.WatchResponse) error {
 	case message.Created != nil:
 		if w.next == 0 && !w.needSnapshot {
 			w.next = message.Created.StartRevision
+			w.stream.caughtUp()
 		}
 		w.stream.establish()
 	case w.needSnapshot:
@@ -118,11 +126,13 @@ func (w *Watch) handle(message *pb.WatchResponse) error {
 		w.partialBytes += proto.Size(message)
 		if message.SnapshotComplete {
 			w.partial.Snapshot, w.partial.Revision, w.needSnapshot = true, message.Revision, false
+			w.stream.caughtUp()
 			w.flush()
 		}
 	case message.Progress:
 		if len(w.partial.Events) == 0 {
 			w.next = max(w.next, message.Revision+1)
+			w.stream.caughtUp()
 		}
 	case message.Lagging == nil:
 		w.addEvents(message)
@@ -169,6 +179,7 @@ func (w *Watch) canceled(reason *pb.WatchCanceled) error {
 	if err.Code == ErrCompacted {
 		if w.options.Snapshot {
 			w.next, w.needSnapshot = 0, true
+			w.stream.current.Store(false)
 			return errRestart
 		}
 		err.Details = map[string]string{"compact_revision": strconv.FormatInt(reason.CompactRevision, 10)}

@@ -28,6 +28,7 @@ var commands = map[string]func(*request, context.Context) ([]any, error){
 	"lock":       (*request).lock,
 	"campaign":   (*request).campaign,
 	"observe":    (*request).observe,
+	"stale":      (*request).stale,
 	"close":      (*request).close,
 }
 
@@ -178,6 +179,10 @@ func (r *request) observe(ctx context.Context) ([]any, error) {
 		}
 	})
 	return nil, nil
+}
+
+func (r *request) stale(context.Context) ([]any, error) {
+	return []any{r.target().kept().(interface{ Stale() bool }).Stale()}, nil
 }
 
 func (r *request) close(ctx context.Context) ([]any, error) {
