@@ -25,9 +25,10 @@ import (
 const _ = grpc.SupportPackageIsVersion7
 
 const (
-	Traffic_Get_FullMethodName     = "/store.v1.Traffic/Get"
-	Traffic_Explain_FullMethodName = "/store.v1.Traffic/Explain"
-	Traffic_Watch_FullMethodName   = "/store.v1.Traffic/Watch"
+	Traffic_Get_FullMethodName         = "/store.v1.Traffic/Get"
+	Traffic_Explain_FullMethodName     = "/store.v1.Traffic/Explain"
+	Traffic_Watch_FullMethodName       = "/store.v1.Traffic/Watch"
+	Traffic_Subscribers_FullMethodName = "/store.v1.Traffic/Subscribers"
 )
 
 // TrafficClient is the client API for Traffic service.
@@ -40,6 +41,9 @@ type TrafficClient interface {
 	Explain(ctx context.Context, in *TrafficExplainRequest, opts ...grpc.CallOption) (*TrafficExplainResponse, error)
 	// Streams the current policies, an end-of-snapshot marker, and then each change.
 	Watch(ctx context.Context, in *TrafficWatchRequest, opts ...grpc.CallOption) (Traffic_WatchClient, error)
+	// Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+	// they apply. The caller needs write permission on the policies.
+	Subscribers(ctx context.Context, in *TrafficSubscribersRequest, opts ...grpc.CallOption) (*TrafficSubscribersResponse, error)
 }
 
 type trafficClient struct {
@@ -100,6 +104,15 @@ func (x *trafficWatchClient) Recv() (*TrafficWatchResponse, error) {
 	return m, nil
 }
 
+func (c *trafficClient) Subscribers(ctx context.Context, in *TrafficSubscribersRequest, opts ...grpc.CallOption) (*TrafficSubscribersResponse, error) {
+	out := new(TrafficSubscribersResponse)
+	err := c.cc.Invoke(ctx, Traffic_Subscribers_FullMethodName, in, out, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // TrafficServer is the server API for Traffic service.
 // All implementations must embed UnimplementedTrafficServer
 // for forward compatibility
@@ -110,6 +123,9 @@ type TrafficServer interface {
 	Explain(context.Context, *TrafficExplainRequest) (*TrafficExplainResponse, error)
 	// Streams the current policies, an end-of-snapshot marker, and then each change.
 	Watch(*TrafficWatchRequest, Traffic_WatchServer) error
+	// Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+	// they apply. The caller needs write permission on the policies.
+	Subscribers(context.Context, *TrafficSubscribersRequest) (*TrafficSubscribersResponse, error)
 	mustEmbedUnimplementedTrafficServer()
 }
 
@@ -125,6 +141,9 @@ func (UnimplementedTrafficServer) Explain(context.Context, *TrafficExplainReques
 }
 func (UnimplementedTrafficServer) Watch(*TrafficWatchRequest, Traffic_WatchServer) error {
 	return status.Errorf(codes.Unimplemented, "method Watch not implemented")
+}
+func (UnimplementedTrafficServer) Subscribers(context.Context, *TrafficSubscribersRequest) (*TrafficSubscribersResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method Subscribers not implemented")
 }
 func (UnimplementedTrafficServer) mustEmbedUnimplementedTrafficServer() {}
 
@@ -196,6 +215,24 @@ func (x *trafficWatchServer) Send(m *TrafficWatchResponse) error {
 	return x.ServerStream.SendMsg(m)
 }
 
+func _Traffic_Subscribers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TrafficSubscribersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TrafficServer).Subscribers(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Traffic_Subscribers_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TrafficServer).Subscribers(ctx, req.(*TrafficSubscribersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Traffic_ServiceDesc is the grpc.ServiceDesc for Traffic service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -210,6 +247,10 @@ var Traffic_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Explain",
 			Handler:    _Traffic_Explain_Handler,
+		},
+		{
+			MethodName: "Subscribers",
+			Handler:    _Traffic_Subscribers_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

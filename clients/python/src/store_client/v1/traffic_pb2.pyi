@@ -70,6 +70,32 @@ ENCRYPTION_MUTUAL: Encryption.ValueType  # 2
 """All callers use TLS, and instances reject callers without a certificate."""
 global___Encryption = Encryption
 
+class _TrafficSupport:
+    ValueType = typing.NewType("ValueType", builtins.int)
+    V: typing_extensions.TypeAlias = ValueType
+
+class _TrafficSupportEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_TrafficSupport.ValueType], builtins.type):
+    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    TRAFFIC_SUPPORT_UNSPECIFIED: _TrafficSupport.ValueType  # 0
+    TRAFFIC_SUPPORT_NONE: _TrafficSupport.ValueType  # 1
+    """It subscribes to the service's instances, but not to its policy."""
+    TRAFFIC_SUPPORT_DEFAULT_ROUTE: _TrafficSupport.ValueType  # 2
+    """It subscribes with `default_route_only`, as the Python and Go clients do."""
+    TRAFFIC_SUPPORT_ROUTES: _TrafficSupport.ValueType  # 3
+    """It subscribes to the whole policy, as the Java client does."""
+
+class TrafficSupport(_TrafficSupport, metaclass=_TrafficSupportEnumTypeWrapper):
+    """How much of a traffic policy a client applies."""
+
+TRAFFIC_SUPPORT_UNSPECIFIED: TrafficSupport.ValueType  # 0
+TRAFFIC_SUPPORT_NONE: TrafficSupport.ValueType  # 1
+"""It subscribes to the service's instances, but not to its policy."""
+TRAFFIC_SUPPORT_DEFAULT_ROUTE: TrafficSupport.ValueType  # 2
+"""It subscribes with `default_route_only`, as the Python and Go clients do."""
+TRAFFIC_SUPPORT_ROUTES: TrafficSupport.ValueType  # 3
+"""It subscribes to the whole policy, as the Java client does."""
+global___TrafficSupport = TrafficSupport
+
 @typing_extensions.final
 class TrafficPolicy(google.protobuf.message.Message):
     """The traffic policy of a service. Every part is optional."""
@@ -940,6 +966,8 @@ class TrafficExplainResponse(google.protobuf.message.Message):
     NOTES_FIELD_NUMBER: builtins.int
     PROXY_SERVICE_FIELD_NUMBER: builtins.int
     AUTHORIZATION_FIELD_NUMBER: builtins.int
+    IGNORED_WITH_DEFAULT_ROUTE_FIELD_NUMBER: builtins.int
+    IGNORED_WITH_ROUTES_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     version: builtins.int
@@ -966,6 +994,12 @@ class TrafficExplainResponse(google.protobuf.message.Message):
     @property
     def authorization(self) -> global___TrafficDecision:
         """The decision of the service's own authorization rules; absent if its policy has none, or if no call is explained."""
+    @property
+    def ignored_with_default_route(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The fields of the policy that clients with TRAFFIC_SUPPORT_DEFAULT_ROUTE do not apply, such as "retry"."""
+    @property
+    def ignored_with_routes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The fields that clients with TRAFFIC_SUPPORT_ROUTES do not apply."""
     def __init__(
         self,
         *,
@@ -978,9 +1012,11 @@ class TrafficExplainResponse(google.protobuf.message.Message):
         notes: collections.abc.Iterable[builtins.str] | None = ...,
         proxy_service: builtins.str = ...,
         authorization: global___TrafficDecision | None = ...,
+        ignored_with_default_route: collections.abc.Iterable[builtins.str] | None = ...,
+        ignored_with_routes: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "header", b"header", "rules", b"rules"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "destinations", b"destinations", "header", b"header", "notes", b"notes", "proxy_service", b"proxy_service", "route", b"route", "rules", b"rules", "steps", b"steps", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "destinations", b"destinations", "header", b"header", "ignored_with_default_route", b"ignored_with_default_route", "ignored_with_routes", b"ignored_with_routes", "notes", b"notes", "proxy_service", b"proxy_service", "route", b"route", "rules", b"rules", "steps", b"steps", "version", b"version"]) -> None: ...
 
 global___TrafficExplainResponse = TrafficExplainResponse
 
@@ -1100,6 +1136,7 @@ class TrafficWatchRequest(google.protobuf.message.Message):
     SERVICES_FIELD_NUMBER: builtins.int
     CALLER_FIELD_NUMBER: builtins.int
     KNOWN_FIELD_NUMBER: builtins.int
+    DEFAULT_ROUTE_ONLY_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
@@ -1113,6 +1150,11 @@ class TrafficWatchRequest(google.protobuf.message.Message):
     @property
     def known(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.int]:
         """The `checksums` of the policies that the subscriber has from an earlier watch, by service; at most 1,000."""
+    default_route_only: builtins.bool
+    """Reduces each policy to what decides the instance of a call without attributes, which counts as "GET /": `balancing`,
+    `failover_zones`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
+    of other services are merged in, and `resolved` is absent. An older member ignores this field.
+    """
     def __init__(
         self,
         *,
@@ -1120,9 +1162,10 @@ class TrafficWatchRequest(google.protobuf.message.Message):
         services: collections.abc.Iterable[builtins.str] | None = ...,
         caller: store_client.v1.config_pb2.ConfigInstance | None = ...,
         known: collections.abc.Mapping[builtins.str, builtins.int] | None = ...,
+        default_route_only: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["caller", b"caller"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["caller", b"caller", "known", b"known", "namespace", b"namespace", "services", b"services"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["caller", b"caller", "default_route_only", b"default_route_only", "known", b"known", "namespace", b"namespace", "services", b"services"]) -> None: ...
 
 global___TrafficWatchRequest = TrafficWatchRequest
 
@@ -1177,3 +1220,103 @@ class TrafficWatchResponse(google.protobuf.message.Message):
     def ClearField(self, field_name: typing_extensions.Literal["checksums", b"checksums", "header", b"header", "in_step", b"in_step", "policies", b"policies", "resumed", b"resumed"]) -> None: ...
 
 global___TrafficWatchResponse = TrafficWatchResponse
+
+@typing_extensions.final
+class TrafficSubscribersRequest(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: builtins.int
+    SERVICES_FIELD_NUMBER: builtins.int
+    namespace: builtins.str
+    """Namespace; empty means "default"."""
+    @property
+    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """1 to 64."""
+    def __init__(
+        self,
+        *,
+        namespace: builtins.str = ...,
+        services: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "services", b"services"]) -> None: ...
+
+global___TrafficSubscribersRequest = TrafficSubscribersRequest
+
+@typing_extensions.final
+class TrafficSubscribersResponse(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: builtins.int
+    GROUPS_FIELD_NUMBER: builtins.int
+    SILENT_MEMBERS_FIELD_NUMBER: builtins.int
+    @property
+    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    @property
+    def groups(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficSubscriberGroup]:
+        """Sorted by service and support. A group without clients is left out."""
+    @property
+    def silent_members(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The members that did not respond, or are too old to. Their clients are missing."""
+    def __init__(
+        self,
+        *,
+        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        groups: collections.abc.Iterable[global___TrafficSubscriberGroup] | None = ...,
+        silent_members: collections.abc.Iterable[builtins.str] | None = ...,
+    ) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["groups", b"groups", "header", b"header", "silent_members", b"silent_members"]) -> None: ...
+
+global___TrafficSubscribersResponse = TrafficSubscribersResponse
+
+@typing_extensions.final
+class TrafficSubscriberGroup(google.protobuf.message.Message):
+    """The clients of one service that have the same support."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    SERVICE_FIELD_NUMBER: builtins.int
+    SUPPORT_FIELD_NUMBER: builtins.int
+    COUNT_FIELD_NUMBER: builtins.int
+    SUBSCRIBERS_FIELD_NUMBER: builtins.int
+    service: builtins.str
+    support: global___TrafficSupport.ValueType
+    count: builtins.int
+    @property
+    def subscribers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficSubscriber]:
+        """The first 20, by principal and address."""
+    def __init__(
+        self,
+        *,
+        service: builtins.str = ...,
+        support: global___TrafficSupport.ValueType = ...,
+        count: builtins.int = ...,
+        subscribers: collections.abc.Iterable[global___TrafficSubscriber] | None = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["count", b"count", "service", b"service", "subscribers", b"subscribers", "support", b"support"]) -> None: ...
+
+global___TrafficSubscriberGroup = TrafficSubscriberGroup
+
+@typing_extensions.final
+class TrafficSubscriber(google.protobuf.message.Message):
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    PRINCIPAL_FIELD_NUMBER: builtins.int
+    ADDRESS_FIELD_NUMBER: builtins.int
+    USER_AGENT_FIELD_NUMBER: builtins.int
+    principal: builtins.str
+    """Empty means "anonymous"."""
+    address: builtins.str
+    """The IP address that the client connects from."""
+    user_agent: builtins.str
+    """At most 100 characters."""
+    def __init__(
+        self,
+        *,
+        principal: builtins.str = ...,
+        address: builtins.str = ...,
+        user_agent: builtins.str = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["address", b"address", "principal", b"principal", "user_agent", b"user_agent"]) -> None: ...
+
+global___TrafficSubscriber = TrafficSubscriber

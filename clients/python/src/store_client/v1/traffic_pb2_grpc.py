@@ -29,6 +29,11 @@ class TrafficStub(object):
                 request_serializer=store_dot_v1_dot_traffic__pb2.TrafficWatchRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_traffic__pb2.TrafficWatchResponse.FromString,
                 )
+        self.Subscribers = channel.unary_unary(
+                '/store.v1.Traffic/Subscribers',
+                request_serializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.FromString,
+                )
 
 
 class TrafficServicer(object):
@@ -55,6 +60,14 @@ class TrafficServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Subscribers(self, request, context):
+        """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+        they apply. The caller needs write permission on the policies.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TrafficServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -72,6 +85,11 @@ def add_TrafficServicer_to_server(servicer, server):
                     servicer.Watch,
                     request_deserializer=store_dot_v1_dot_traffic__pb2.TrafficWatchRequest.FromString,
                     response_serializer=store_dot_v1_dot_traffic__pb2.TrafficWatchResponse.SerializeToString,
+            ),
+            'Subscribers': grpc.unary_unary_rpc_method_handler(
+                    servicer.Subscribers,
+                    request_deserializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.FromString,
+                    response_serializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -131,5 +149,22 @@ class Traffic(object):
         return grpc.experimental.unary_stream(request, target, '/store.v1.Traffic/Watch',
             store_dot_v1_dot_traffic__pb2.TrafficWatchRequest.SerializeToString,
             store_dot_v1_dot_traffic__pb2.TrafficWatchResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Subscribers(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/store.v1.Traffic/Subscribers',
+            store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.SerializeToString,
+            store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -29,6 +29,13 @@ class TrafficStub:
         store_client.v1.traffic_pb2.TrafficWatchResponse,
     ]
     """Streams the current policies, an end-of-snapshot marker, and then each change."""
+    Subscribers: grpc.UnaryUnaryMultiCallable[
+        store_client.v1.traffic_pb2.TrafficSubscribersRequest,
+        store_client.v1.traffic_pb2.TrafficSubscribersResponse,
+    ]
+    """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+    they apply. The caller needs write permission on the policies.
+    """
 
 class TrafficServicer(metaclass=abc.ABCMeta):
     @abc.abstractmethod
@@ -52,5 +59,14 @@ class TrafficServicer(metaclass=abc.ABCMeta):
         context: grpc.ServicerContext,
     ) -> collections.abc.Iterator[store_client.v1.traffic_pb2.TrafficWatchResponse]:
         """Streams the current policies, an end-of-snapshot marker, and then each change."""
+    @abc.abstractmethod
+    def Subscribers(
+        self,
+        request: store_client.v1.traffic_pb2.TrafficSubscribersRequest,
+        context: grpc.ServicerContext,
+    ) -> store_client.v1.traffic_pb2.TrafficSubscribersResponse:
+        """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+        they apply. The caller needs write permission on the policies.
+        """
 
 def add_TrafficServicer_to_server(servicer: TrafficServicer, server: grpc.Server) -> None: ...

@@ -351,6 +351,9 @@ public final class Limits {
     /** Most bytes of a request body that a proxy buffers so that it can retry the request. */
     public static final int TRAFFIC_RETRY_BODY_BYTES = 16 * 1024 * 1024;
 
+    /** Most subscribers of a service that are named for each level of support of traffic policies. */
+    public static final int TRAFFIC_NAMED_SUBSCRIBERS = 20;
+
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 

@@ -63,6 +63,7 @@ class ReleasedProtosTest {
             dev.store.server.compat.etcd.v3.KVGrpc.getServiceDescriptor(),
             dev.store.server.compat.etcd.v3.LockGrpc.getServiceDescriptor(),
             dev.store.server.compat.etcd.v3.ElectionGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.TrafficPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.ConfigPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.ForwardingGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.MaintenancePeerGrpc.getServiceDescriptor(),

@@ -13,6 +13,7 @@ import dev.store.server.core.auth.CallerResolver;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.auth.ResponseCheck;
 import dev.store.server.core.stream.PipelinedStream;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -125,11 +126,19 @@ public final class ServiceMethods {
     /** Adds a bidirectional streaming method. Each request is checked against the rule. */
     public <Q extends Message, A> ServiceMethods open(
             MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, BidiHandler<Q, A> open) {
-        return add(
-                method,
-                rule,
-                CallerResolver.of(method, via),
-                caller -> ServerCalls.asyncBidiStreamingCall(responses -> open.open(caller, of(responses))));
+        return openWithHeaders(method, rule, headers -> open);
+    }
+
+    /** Like {@link #open}, for a handler that depends on the headers of the call. */
+    public <Q extends Message, A> ServiceMethods openWithHeaders(
+            MethodDescriptor<Q, A> method,
+            MethodPermission<? super Q> rule,
+            Function<Metadata, BidiHandler<Q, A>> open) {
+        return add(method, rule, CallerResolver.of(method, via), caller -> (call, headers) -> {
+            BidiHandler<Q, A> handler = open.apply(headers);
+            return ServerCalls.<Q, A>asyncBidiStreamingCall(responses -> handler.open(caller, of(responses)))
+                    .startCall(call, headers);
+        });
     }
 
     /**

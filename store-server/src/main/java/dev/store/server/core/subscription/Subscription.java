@@ -7,6 +7,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigAck;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,11 @@ public abstract class Subscription {
 
     /** Estimates the heap that the subscription needs beside its stream. */
     public abstract int sizeBytes();
+
+    /** The services and traffic policies that the subscription covers. Any thread may call this method. */
+    public Stream<SubscribedClients.Interest> interests() {
+        return Stream.empty();
+    }
 
     /** Records the client's acknowledgement of a version. */
     public void acknowledge(ConfigAck ack) {

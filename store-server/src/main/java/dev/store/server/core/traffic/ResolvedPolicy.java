@@ -75,6 +75,25 @@ public final class ResolvedPolicy {
                 .map(TrafficTarget::getService);
     }
 
+    /**
+     * A service and those that a call can reach from it, up to the depth to which policies are merged.
+     *
+     * @param next the services that the policy of a service leads to; called at most once for each
+     */
+    public static Set<String> reach(String service, Function<String, Stream<String>> next) {
+        Set<String> reached = new LinkedHashSet<>(List.of(service));
+        List<String> last = List.of(service);
+        for (int depth = 0; depth <= Limits.TRAFFIC_MERGED_DEPTH && !last.isEmpty(); depth++) {
+            last = last.stream()
+                    .flatMap(next)
+                    .distinct()
+                    .filter(name -> !reached.contains(name))
+                    .toList();
+            reached.addAll(last);
+        }
+        return reached;
+    }
+
     /** The routes as a policy for the Java client, in the same order and without the fields that only proxies apply. */
     public TrafficPolicy asPolicy() {
         TrafficPolicy.Builder merged = policy.toBuilder().clearRoutes().clearSubsets();

@@ -14,6 +14,7 @@ import dev.store.server.core.gateway.GatewayParser;
 import dev.store.server.core.gateway.GatewayPublication;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.subscription.SubscribedClients;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyPublication;
 import dev.store.server.core.traffic.PolicyView;
@@ -54,7 +55,8 @@ public final class BuiltInModules {
                 new PolicyPublication(
                         traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
                 new GatewayPublication(gateway, gateways, certificates, policies, services.known())));
-        TrafficModule routing = new TrafficModule(traffic, policies, services.known());
+        SubscribedClients subscribers = new SubscribedClients();
+        TrafficModule routing = new TrafficModule(traffic, policies, services.known(), subscribers);
         ImportModule imports = new ImportModule();
         BackupModule backup = new BackupModule();
         List<ServerModule> modules = new ArrayList<>(List.of(
@@ -63,7 +65,8 @@ public final class BuiltInModules {
                 services,
                 config,
                 routing,
-                new SubscriptionModule(() -> new Topics(services.topic(), routing.topic(), config.topic())),
+                new SubscriptionModule(
+                        () -> new Topics(services.topic(), routing.topic(), config.topic()), subscribers),
                 new GatewayModule(gateway, gateways, policies, services.known()),
                 new LockModule(),
                 new AccessModule(),

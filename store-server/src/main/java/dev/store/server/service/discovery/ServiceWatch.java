@@ -2,8 +2,10 @@ package dev.store.server.service.discovery;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KnownService;
+import dev.store.api.v1.TrafficSupport;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.core.records.Instances;
+import dev.store.server.core.subscription.SubscribedClients.Interest;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +142,12 @@ final class ServiceWatch extends Subscription {
     void allChanged() {
         allChanged = true;
         subscriber().wake();
+    }
+
+    @Override
+    public Stream<Interest> interests() {
+        return Stream.ofNullable(scope().service())
+                .map(service -> new Interest(scope().namespace(), service, TrafficSupport.TRAFFIC_SUPPORT_NONE));
     }
 
     @Override

@@ -11,11 +11,13 @@ import dev.store.api.v1.SubscribeRequest;
 import dev.store.api.v1.SubscriptionCommand;
 import dev.store.api.v1.SubscriptionError;
 import dev.store.api.v1.SubscriptionUpdate;
+import dev.store.api.v1.TrafficSubscriber;
 import dev.store.raft.Caller;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.stream.RequestStream;
 import dev.store.server.core.stream.SlowConsumerDetector;
+import dev.store.server.core.subscription.SubscribedClients;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
 import dev.store.server.core.subscription.Topic;
@@ -28,11 +30,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * up the others, and small messages share a response. The next request is read only while the client reads its
  * responses, which bounds the errors that wait to be sent.
  */
-final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFrame> {
+final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFrame> implements SubscribedClients.Client {
     private static final Logger LOG = LoggerFactory.getLogger(MultiplexedStream.class);
     /** A response is larger only if it holds a single message. */
     private static final int FRAME_BYTES = 32 * 1024;
@@ -54,13 +58,16 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
             Topics topics, Authorizer authorizer, OpenCalls memory, Executor executor, LongSupplier nanoClock) {}
 
     private final Caller caller;
+    private final String userAgent;
     private final Dependencies shared;
     private final SlowConsumerDetector slowConsumer;
     /** The subscriptions that may have a message or an error, each at most once. */
     private final Queue<Slot> ready = new ConcurrentLinkedQueue<>();
 
+    /** Changed only by the pump. */
+    private final Map<Long, Slot> slots = new ConcurrentHashMap<>();
+
     // Accessed only by the pump.
-    private final Map<Long, Slot> slots = new HashMap<>();
     /** The commands of the current request that have not been executed. */
     private Queue<SubscriptionCommand> commands = new ArrayDeque<>(0);
     /** The denied commands of the current request, and later ones for the same ids. They are repeated after the others. */
@@ -80,7 +87,7 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
         private volatile @Nullable Throwable failure;
         private String namespace = caller.namespace();
         /** Null once it has ended. */
-        private @Nullable Subscription subscription;
+        private volatile @Nullable Subscription subscription;
 
         private int reservedBytes;
 
@@ -124,11 +131,29 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
         }
     }
 
-    MultiplexedStream(ServerCallStreamObserver<UpdateFrame> call, Caller caller, Dependencies shared) {
+    MultiplexedStream(
+            ServerCallStreamObserver<UpdateFrame> call, Caller caller, String userAgent, Dependencies shared) {
         super(call, shared.executor());
+        this.userAgent = userAgent;
         this.caller = caller;
         this.shared = shared;
         this.slowConsumer = new SlowConsumerDetector(shared.nanoClock());
+    }
+
+    @Override
+    public TrafficSubscriber identity() {
+        return TrafficSubscriber.newBuilder()
+                .setPrincipal(caller.principal())
+                .setAddress(caller.address())
+                .setUserAgent(userAgent)
+                .build();
+    }
+
+    @Override
+    public Stream<SubscribedClients.Interest> interests() {
+        return slots.values().stream()
+                .flatMap(slot -> Stream.ofNullable(slot.subscription))
+                .flatMap(Subscription::interests);
     }
 
     @Override

@@ -13,20 +13,29 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.subscription.SubscribedClients;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The server module for {@code store.v1.Subscriptions}. */
 public final class SubscriptionModule implements ServerModule {
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+    private static final int USER_AGENT_CHARACTERS = 100;
+
     private final Supplier<Topics> topics;
+    private final SubscribedClients clients;
     private final Set<MultiplexedStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     /** @param topics called after the modules that provide them have been opened */
-    public SubscriptionModule(Supplier<Topics> topics) {
+    public SubscriptionModule(Supplier<Topics> topics, SubscribedClients clients) {
         this.topics = topics;
+        this.clients = clients;
     }
 
     @Override
@@ -46,18 +55,28 @@ public final class SubscriptionModule implements ServerModule {
         // response, and closes the stream when the caller loses a permission.
         ports.grpc()
                 .add(new ServiceMethods(SubscriptionsGrpc.getServiceDescriptor(), Caller.STORE)
-                        .open(
+                        .openWithHeaders(
                                 method,
                                 MethodPermission.anyPermission(),
-                                (caller, call) -> start(new MultiplexedStream(call, caller, shared)))
+                                headers -> (caller, call) ->
+                                        start(new MultiplexedStream(call, caller, userAgent(headers), shared)))
                         .as(WorkClass.SUBSCRIPTION)
                         .bound());
+    }
+
+    private static String userAgent(Metadata headers) {
+        String agent = Objects.requireNonNullElse(headers.get(USER_AGENT), "");
+        return agent.substring(0, Math.min(agent.length(), USER_AGENT_CHARACTERS));
     }
 
     private MultiplexedStream start(MultiplexedStream stream) {
         stream.start();
         streams.add(stream);
-        var unused = stream.whenClosed().thenRun(() -> streams.remove(stream));
+        clients.add(stream);
+        var unused = stream.whenClosed().thenRun(() -> {
+            streams.remove(stream);
+            clients.remove(stream);
+        });
         if (stopped) {
             stream.stop();
         }

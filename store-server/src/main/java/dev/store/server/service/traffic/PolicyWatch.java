@@ -2,25 +2,26 @@ package dev.store.server.service.traffic;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficSupport;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.subscription.Checksums;
+import dev.store.server.core.subscription.SubscribedClients.Interest;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
 import dev.store.server.core.traffic.ResolvedPolicy;
 import dev.store.server.core.traffic.TrafficPolicies;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,25 @@ final class PolicyWatch extends Subscription {
      */
     record Encoded(ByteString fields, long checksum) {}
 
+    /** Everything that decides what a subscriber gets for a service. Subscribers with equal sources share the result. */
+    record Sources(TrafficVersion own, Map<String, TrafficPolicy> others, boolean defaultRouteOnly) {
+        TrafficVersion merged() {
+            TrafficVersion.Builder merged = own.toBuilder();
+            ResolvedPolicy resolved = new ResolvedPolicy(own.getPolicy(), others::get);
+            if (!resolved.followed().isEmpty()) {
+                merged.setResolved(resolved.asPolicy());
+            }
+            if (defaultRouteOnly) {
+                merged.setPolicy(ClientPolicies.defaultRouteOnly(
+                                merged.hasResolved() ? merged.getResolved() : own.getPolicy()))
+                        .clearResolved();
+            }
+            return merged.build();
+        }
+    }
+
     private final PolicyWatches watches;
+    private final boolean defaultRouteOnly;
     private final WatchScope wanted;
     private final Runnable releaseQuota;
     private final int sizeBytes;
@@ -78,6 +97,7 @@ final class PolicyWatch extends Subscription {
         super(subscriber);
         this.watches = watches;
         this.wanted = wanted;
+        this.defaultRouteOnly = request.getDefaultRouteOnly();
         this.known = request.getKnownMap();
         this.releaseQuota = releaseQuota;
         this.sizeBytes = (wanted.services().isEmpty()
@@ -99,6 +119,14 @@ final class PolicyWatch extends Subscription {
     void allChanged() {
         allChanged = true;
         subscriber().wake();
+    }
+
+    @Override
+    public Stream<Interest> interests() {
+        TrafficSupport support =
+                defaultRouteOnly ? TrafficSupport.TRAFFIC_SUPPORT_DEFAULT_ROUTE : TrafficSupport.TRAFFIC_SUPPORT_ROUTES;
+        return (wanted.services().isEmpty() ? Stream.of("") : wanted.services().stream())
+                .map(service -> new Interest(wanted.namespace(), service, support));
     }
 
     @Override
@@ -166,31 +194,32 @@ final class PolicyWatch extends Subscription {
                             .build()
                             .toByteString();
         }
-        List<TrafficVersion> sources = new ArrayList<>(List.of(now));
-        ResolvedPolicy resolved = new ResolvedPolicy(now.getPolicy(), other -> {
-            TrafficVersion version = policies.policyFor(wanted.caller(), wanted.namespace(), other);
-            if (version == null || !wanted.isReadable().test(other)) {
-                return null;
-            }
-            sources.add(version);
-            return version.getPolicy();
-        });
-        Encoded encoded = watches.encoded()
-                .get(
-                        List.copyOf(sources),
-                        () -> encode(
-                                service,
-                                sources.size() == 1
-                                        ? now
-                                        : now.toBuilder()
-                                                .setResolved(resolved.asPolicy())
-                                                .build()));
+        Sources sources = new Sources(now, others(policies, now), defaultRouteOnly);
+        Encoded encoded = watches.encoded().get(sources, () -> encode(service, sources.merged()));
         Sent after = new Sent(now.getVersion(), now.getRevision(), encoded.checksum());
         Sent before = sent.put(service, after);
         if (before == null && Objects.equals(known.get(service), encoded.checksum())) {
             return TrafficWatchResponse.newBuilder().addResumed(service).build().toByteString();
         }
         return after.equals(before) ? ByteString.EMPTY : encoded.fields();
+    }
+
+    /** The policies that the routes of one can continue with, as far as the subscriber may read them. */
+    private Map<String, TrafficPolicy> others(TrafficPolicies policies, TrafficVersion own) {
+        String service = own.getPolicy().getService();
+        Map<String, TrafficPolicy> others = new HashMap<>();
+        var unused = ResolvedPolicy.reach(service, name -> {
+            if (name.equals(service)) {
+                return ResolvedPolicy.leadsTo(own.getPolicy());
+            }
+            TrafficVersion version = policies.policyFor(wanted.caller(), wanted.namespace(), name);
+            if (version == null || !wanted.isReadable().test(name)) {
+                return Stream.empty();
+            }
+            others.put(name, version.getPolicy());
+            return ResolvedPolicy.leadsTo(version.getPolicy());
+        });
+        return others;
     }
 
     private static Encoded encode(String service, TrafficVersion policy) {

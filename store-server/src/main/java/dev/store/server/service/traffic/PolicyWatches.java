@@ -6,7 +6,6 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
-import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.grpc.ResponseHeaders;
@@ -17,7 +16,6 @@ import dev.store.server.core.records.Records;
 import dev.store.server.core.subscription.SharedMessages;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.traffic.TrafficPolicies;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -36,8 +34,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     private final Records records;
     private final ResponseHeaders headers;
     private final Quotas quotas;
-    /** Keyed by a policy and those that were merged into it. */
-    private final SharedMessages<List<TrafficVersion>, PolicyWatch.Encoded> encoded = new SharedMessages<>();
+    private final SharedMessages<PolicyWatch.Sources, PolicyWatch.Encoded> encoded = new SharedMessages<>();
 
     private final ChangeFanOut<WatchKey, PolicyWatch> watches;
     private final AtomicInteger count = new AtomicInteger();
@@ -120,7 +117,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         return policies;
     }
 
-    SharedMessages<List<TrafficVersion>, PolicyWatch.Encoded> encoded() {
+    SharedMessages<PolicyWatch.Sources, PolicyWatch.Encoded> encoded() {
         return encoded;
     }
 

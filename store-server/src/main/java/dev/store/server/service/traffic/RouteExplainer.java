@@ -142,6 +142,8 @@ final class RouteExplainer {
         if (policy.hasAuthorization()) {
             notes.add("authorization: applied only by instances with a sidecar or an xDS-enabled gRPC server");
         }
+        response.addAllIgnoredWithDefaultRoute(ClientPolicies.ignoredWithDefaultRoute(policy, resolved))
+                .addAllIgnoredWithRoutes(ClientPolicies.ignoredWithRoutes(policy, resolved));
         notes.addAll(PolicyWarnings.of(policy));
         notes.addAll(resolved.notes());
         if (request.getPath().isEmpty()) {

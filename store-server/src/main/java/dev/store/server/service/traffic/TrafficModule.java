@@ -8,6 +8,7 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.subscription.SubscribedClients;
 import dev.store.server.core.subscription.Topic;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyView;
@@ -20,6 +21,7 @@ public final class TrafficModule implements ServerModule {
     private final PolicyParser parser;
     private final PolicyView policies;
     private final ServiceDirectory services;
+    private final SubscribedClients clients;
     private volatile @Nullable PolicyWatches watches;
     private @Nullable Topic<TrafficWatchRequest> topic;
 
@@ -29,8 +31,11 @@ public final class TrafficModule implements ServerModule {
      * @param parser parses policies
      * @param policies the view of all policies, which other modules share
      * @param services the known services
+     * @param clients the clients that subscribe on this member
      */
-    public TrafficModule(PolicyParser parser, PolicyView policies, ServiceDirectory services) {
+    public TrafficModule(
+            PolicyParser parser, PolicyView policies, ServiceDirectory services, SubscribedClients clients) {
+        this.clients = clients;
         this.parser = parser;
         this.policies = policies;
         this.services = services;
@@ -47,16 +52,19 @@ public final class TrafficModule implements ServerModule {
         RouteExplainer explainer = new RouteExplainer(parser, policies, services, context.authorizer());
         PolicyWatches opened = new PolicyWatches(policies, context);
         policies.listen(opened);
+        SubscriberSurvey survey = new SubscriberSurvey(clients, policies, context);
         TrafficService service = new TrafficService(
                 policies,
                 context.records(),
                 context.headers(),
                 explainer,
                 opened,
+                survey,
                 context.threads().watches());
         watches = opened;
         topic = service.topic();
         ports.grpc().add(service.bound());
+        ports.grpc().addInternal(survey);
     }
 
     /** The subscriptions to traffic policies. Available once the module is open. */

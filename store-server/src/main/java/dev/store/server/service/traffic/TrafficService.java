@@ -10,6 +10,8 @@ import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
 import dev.store.api.v1.TrafficGetResponse;
 import dev.store.api.v1.TrafficGrpc;
+import dev.store.api.v1.TrafficSubscribersRequest;
+import dev.store.api.v1.TrafficSubscribersResponse;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.raft.Caller;
@@ -28,6 +30,7 @@ import dev.store.server.core.subscription.Topic;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.TrafficPolicies;
 import io.grpc.ServerServiceDefinition;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -45,11 +48,20 @@ final class TrafficService {
                 }
             });
 
+    /** The response names other principals, so read permission is not enough. */
+    private static final MethodPermission<TrafficSubscribersRequest> SUBSCRIBERS =
+            MethodPermission.reads((permissions, caller, request) -> {
+                for (String service : request.getServicesCount() == 0 ? List.of("") : request.getServicesList()) {
+                    permissions.require(RequiredPermission.write(KIND, caller.namespace(), entry(service)));
+                }
+            });
+
     private final TrafficPolicies policies;
     private final Records records;
     private final ResponseHeaders headers;
     private final RouteExplainer explainer;
     private final PolicyWatches watches;
+    private final SubscriberSurvey survey;
     private final Executor executor;
 
     TrafficService(
@@ -58,7 +70,9 @@ final class TrafficService {
             ResponseHeaders headers,
             RouteExplainer explainer,
             PolicyWatches watches,
+            SubscriberSurvey survey,
             Executor executor) {
+        this.survey = survey;
         this.executor = executor;
         this.policies = policies;
         this.records = records;
@@ -85,6 +99,7 @@ final class TrafficService {
                         TrafficGrpc.getExplainMethod(),
                         MethodPermission.read(KIND, request -> entry(request.getService())),
                         this::explain)
+                .unary(TrafficGrpc.getSubscribersMethod(), SUBSCRIBERS, this::subscribers)
                 .serveEncoded(
                         TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> new SingleSubscriptionStream(
                                         call, executor, null)
@@ -147,6 +162,21 @@ final class TrafficService {
                 .explain(caller, request)
                 .setHeader(headers.at(revision))
                 .build());
+    }
+
+    private CompletableFuture<TrafficSubscribersResponse> subscribers(
+            Caller caller, TrafficSubscribersRequest request) {
+        int count = request.getServicesCount();
+        if (count == 0 || count > Limits.CONFIG_RELEASE_ENTRIES) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "services: " + count + " names (expected: 1 to " + Limits.CONFIG_RELEASE_ENTRIES + ")");
+        }
+        for (int i = 0; i < count; i++) {
+            service("services[" + i + "]", request.getServices(i));
+        }
+        return survey.all(request.toBuilder().setNamespace(caller.namespace()).build())
+                .thenApply(response -> response.setHeader(headers.now()).build());
     }
 
     private static void service(String field, String name) {
