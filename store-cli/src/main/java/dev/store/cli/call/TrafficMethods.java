@@ -4,6 +4,8 @@ import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
 import dev.store.api.v1.TrafficGetResponse;
+import dev.store.api.v1.TrafficSubscribersRequest;
+import dev.store.api.v1.TrafficSubscribersResponse;
 
 /** The gRPC method descriptors of the Traffic service. {@code store traffic} also uses {@link ConfigMethods}. */
 public final class TrafficMethods {
@@ -11,6 +13,10 @@ public final class TrafficMethods {
 
     public static Method<TrafficGetRequest, TrafficGetResponse> get() {
         return new Method<>("/store.v1.Traffic/Get", TrafficGetResponse.parser(), Method.Effect.READ);
+    }
+
+    public static Method<TrafficSubscribersRequest, TrafficSubscribersResponse> subscribers() {
+        return new Method<>("/store.v1.Traffic/Subscribers", TrafficSubscribersResponse.parser(), Method.Effect.READ);
     }
 
     public static Method<TrafficExplainRequest, TrafficExplainResponse> explain() {

@@ -99,17 +99,16 @@ abstract class PolicyApply extends CallCommand {
                         request.setKeepProtection(keep && !dryRun).build()),
                 ConfigPublishResponse::getWarningsList);
         Map<String, List<String>> notes = new LinkedHashMap<>();
+        Map<String, String> texts = new LinkedHashMap<>();
         for (PolicyFile.Policy policy : policies) {
+            texts.put(policy.name(), policy.text());
             notes.put(policy.name(), notes(client, policy));
         }
         return new PolicyEntries(kind)
-                .print(
-                        this,
-                        response.getHeader().getRevision(),
-                        response.getOutcomesList(),
-                        dryRun,
-                        notes,
-                        change -> wait.await(client, change));
+                .print(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun, notes, change -> {
+                    SubscriberWarnings.print(context, client, change, texts);
+                    return wait.await(client, change);
+                });
     }
 
     /**

@@ -93,7 +93,10 @@ abstract class PolicyRollback extends CallCommand {
                         response.getOutcomesList(),
                         false,
                         Map.of(name, List.of("same content as version " + request.getToVersion())),
-                        change -> wait.await(client, change));
+                        change -> {
+                            SubscriberWarnings.print(context, client, change, Map.of());
+                            return wait.await(client, change);
+                        });
     }
 
     /** Returns the last version before the newest that is neither a canary version nor a deletion. */

@@ -16,6 +16,10 @@ import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGrpc;
+import dev.store.api.v1.TrafficSubscriber;
+import dev.store.api.v1.TrafficSubscriberGroup;
+import dev.store.api.v1.TrafficSubscribersResponse;
+import dev.store.api.v1.TrafficSupport;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
 import dev.store.cli.error.ExitCode;
@@ -41,7 +45,12 @@ class TrafficCommandsTest {
     Path directory;
 
     private static ScriptedMember publishing() throws IOException {
+        return publishing(TrafficSubscribersResponse.getDefaultInstance());
+    }
+
+    private static ScriptedMember publishing(TrafficSubscribersResponse subscribers) throws IOException {
         return ScriptedMember.start(
+                unary(TrafficGrpc.getSubscribersMethod(), request -> subscribers),
                 unary(ConfigGrpc.getPublishMethod(), request -> {
                     ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
                             .setHeader(ResponseHeader.newBuilder().setRevision(42));
@@ -55,7 +64,44 @@ class TrafficCommandsTest {
                 }),
                 unary(TrafficGrpc.getExplainMethod(), request -> TrafficExplainResponse.newBuilder()
                         .addNotes("service x has no instances")
+                        .addIgnoredWithDefaultRoute("timeout")
                         .build()));
+    }
+
+    private static TrafficSubscriberGroup.Builder group(TrafficSupport support, int count, String agent) {
+        return TrafficSubscriberGroup.newBuilder()
+                .setService("payments")
+                .setSupport(support)
+                .setCount(count)
+                .addSubscribers(TrafficSubscriber.newBuilder()
+                        .setPrincipal("shop")
+                        .setAddress("10.0.0.7")
+                        .setUserAgent(agent));
+    }
+
+    @Test
+    void applyWarnsOfSubscribersThatIgnoreAPartOfThePolicy() throws IOException {
+        Path file = Files.writeString(directory.resolve("one.yaml"), "service: payments\ntimeout: 2s\n");
+        try (ScriptedMember member = publishing(TrafficSubscribersResponse.newBuilder()
+                .addGroups(group(TrafficSupport.TRAFFIC_SUPPORT_NONE, 3, "grpc-go"))
+                .addGroups(group(TrafficSupport.TRAFFIC_SUPPORT_DEFAULT_ROUTE, 1, "grpc-python"))
+                .addGroups(group(TrafficSupport.TRAFFIC_SUPPORT_ROUTES, 1, "grpc-java"))
+                .addSilentMembers("node3")
+                .build())) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("traffic", "apply", "-f", file.toString());
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
+            assertThat(run.out()).isEqualTo("payments version 3, revision 42\n  note: service x has no instances\n");
+            assertThat(run.err())
+                    .startsWith("warning: payments: 3 subscribers ignore the whole policy")
+                    .endsWith("""
+                              shop at 10.0.0.7, grpc-go
+                              and 2 more
+                            warning: payments: 1 subscriber ignores timeout
+                              shop at 10.0.0.7, grpc-python
+                            warning: cannot check the subscribers on these members: node3
+                            """);
+        }
     }
 
     @ParameterizedTest
