@@ -17,6 +17,7 @@ final class BackendSet {
     private final BalancerOptions options;
     private final Map<String, Backend> backends = new TreeMap<>();
     private ServicePolicy policy = ServicePolicy.getDefaultInstance();
+    private List<String> failoverZones = List.of();
     private Balancing balancing;
     private BalancingStrategy strategy;
     private boolean isProtected;
@@ -31,7 +32,12 @@ final class BackendSet {
         this.strategy = BalancingStrategy.of(balancing, options.random());
     }
 
-    synchronized void update(ServiceState state, ServicePolicy newPolicy) {
+    void update(ServiceState state, ServicePolicy newPolicy) {
+        update(state, newPolicy, List.of());
+    }
+
+    synchronized void update(ServiceState state, ServicePolicy newPolicy, List<String> newFailoverZones) {
+        failoverZones = newFailoverZones;
         policy = newPolicy;
         isProtected = state.isProtected();
         Map<String, Backend> old = new TreeMap<>(backends);
@@ -119,7 +125,8 @@ final class BackendSet {
 
     /** Recomputes the candidates, which stay valid until the service changes or an ejection expires. */
     private void choose(long now) {
-        candidates = new InstanceSelection(policy, isProtected, options.version(), options.zone(), options.region())
+        candidates = new InstanceSelection(
+                        policy, isProtected, options.version(), options.zone(), options.region(), failoverZones)
                 .of(backends.values(), Backend::instance, backend -> backend.ejected(now));
         returnsLater = false;
         for (Backend backend : backends.values()) {

@@ -46,11 +46,12 @@ final class CallRouter {
      * A service, or a subset of its instances.
      *
      * @param subset a subset that the policy defines; empty for all instances
+     * @param port the name of the port to call; empty for the first
      */
-    record Destination(String service, String subset) {
+    record Destination(String service, String subset, String port) {
         @Override
         public String toString() {
-            return subset.isEmpty() ? service : service + " subset " + subset;
+            return service + (subset.isEmpty() ? "" : " subset " + subset) + (port.isEmpty() ? "" : " port " + port);
         }
     }
 
@@ -60,7 +61,7 @@ final class CallRouter {
     CallRouter(String service, TrafficPolicy policy) {
         this.policy = policy;
         this.matching = new RouteMatching(policy);
-        this.all = new Destination(service, "");
+        this.all = new Destination(service, "", "");
         this.rulesOfOthers = RouteRules.of(policy, null);
         destinations.add(all);
         for (TrafficRoute route : policy.getRoutesList()) {
@@ -121,18 +122,24 @@ final class CallRouter {
     }
 
     private Destination destination(TrafficTarget target) {
-        return new Destination(target.getService().isEmpty() ? all.service() : target.getService(), target.getSubset());
+        // Only proxies apply a target's TLS, and its port would not accept a call without it.
+        return new Destination(
+                target.getService().isEmpty() ? all.service() : target.getService(),
+                target.getSubset(),
+                target.hasTls() ? "" : target.getPort());
     }
 
-    /** The instances that belong to a destination. */
+    /** The instances that belong to a destination, each with the destination's port as its first. */
     List<ServiceInstance> in(Destination destination, Collection<ServiceInstance> instances) {
-        if (destination.subset().isEmpty()) {
-            return List.copyOf(instances);
-        }
         Optional<TrafficSubset> subset = TrafficShares.subset(policy, destination.subset());
+        String port = destination.port();
         return instances.stream()
-                .filter(instance -> subset.isPresent()
-                        && TrafficShares.isIn(subset.get(), instance.version(), instance.tags(), instance.metadata()))
+                .filter(instance -> destination.subset().isEmpty()
+                        || (subset.isPresent()
+                                && TrafficShares.isIn(
+                                        subset.get(), instance.version(), instance.tags(), instance.metadata())))
+                .filter(instance -> port.isEmpty() || instance.hasPort(port))
+                .map(instance -> port.isEmpty() ? instance : instance.withFirstPort(port))
                 .toList();
     }
 

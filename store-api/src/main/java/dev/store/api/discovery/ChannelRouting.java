@@ -21,8 +21,9 @@ record ChannelRouting(CallRouter router, Map<CallRouter.Destination, Part> parts
      */
     record Part(Set<String> instances, ServicePolicy policy, String noInstanceMessage) {}
 
-    /** A name for an instance that is unique across services. */
+    /** A name for an instance that is unique across services, and across the ports that routes name. */
     static String nameOf(ServiceInstance instance) {
-        return instance.service() + "/" + instance.name();
+        String port = instance.ports().isEmpty() ? "" : instance.ports().get(0).getName();
+        return instance.service() + "/" + port + "/" + instance.name();
     }
 }

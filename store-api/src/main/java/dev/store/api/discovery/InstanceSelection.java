@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Filters the instances of a service by health, version and locality. Balancers and gRPC channels share this logic,
@@ -14,8 +15,15 @@ import java.util.function.Predicate;
  * @param version empty for the policy's default version, or any if there is none
  * @param zone zone of the caller; empty if unknown
  * @param region region of the caller; empty if unknown
+ * @param failoverZones the zones that follow the caller's own, before its region
  */
-record InstanceSelection(ServicePolicy policy, boolean isProtected, String version, String zone, String region) {
+record InstanceSelection(
+        ServicePolicy policy,
+        boolean isProtected,
+        String version,
+        String zone,
+        String region,
+        List<String> failoverZones) {
 
     /**
      * Returns the instances that may be called now, in the given order.
@@ -47,9 +55,12 @@ record InstanceSelection(ServicePolicy policy, boolean isProtected, String versi
             return usable;
         }
         Predicate<T> healthy = one -> instance.apply(one).health() != Health.CRITICAL && !ejected.test(one);
-        if (!zone.isEmpty()) {
+        List<String> zones = zone.isEmpty()
+                ? List.of()
+                : Stream.concat(Stream.of(zone), failoverZones.stream()).toList();
+        for (String next : zones) {
             List<T> inside = usable.stream()
-                    .filter(one -> instance.apply(one).zone().equals(zone))
+                    .filter(one -> instance.apply(one).zone().equals(next))
                     .toList();
             if (enough(inside, healthy)) {
                 return inside;

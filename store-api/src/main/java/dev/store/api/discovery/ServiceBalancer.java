@@ -63,7 +63,8 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
                         known != null ? known : new BackendSet(to.subset().isEmpty() ? options : options.version(""));
                 place.update(
                         state.of(router.in(to, state.instances())),
-                        router.balancingPolicy(to, destinations.policy(to.service())));
+                        router.balancingPolicy(to, destinations.policy(to.service())),
+                        router.policy().getFailoverZonesList());
                 places.put(to, place);
             }
         }

@@ -5,6 +5,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,7 +55,7 @@ public final class ServiceInstance {
     }
 
     /**
-     * Number of its first port.
+     * Number of its first port. In a pick, that is the port which the traffic policy names, if it names one.
      *
      * @throws IllegalStateException if it has none
      */
@@ -83,6 +84,15 @@ public final class ServiceInstance {
         ports().forEach(port -> numbers.put(port.getName(), port.getNumber()));
         numbers.remove("");
         return numbers;
+    }
+
+    ServiceInstance withFirstPort(String name) {
+        List<Port> ordered = ports().stream()
+                .sorted(Comparator.comparing(port -> !port.getName().equals(name)))
+                .toList();
+        return new ServiceInstance(state.toBuilder()
+                .setInstance(instance().toBuilder().clearPorts().addAllPorts(ordered))
+                .build());
     }
 
     List<Port> ports() {

@@ -148,7 +148,7 @@ final class StoreNameResolver extends NameResolver {
             ServiceState state = from.state(destination.service());
             if (state != null) {
                 ServicePolicy policy = router.balancingPolicy(destination, from.policy(destination.service()));
-                Set<String> instances = places.add(selection(destination, policy, state)
+                Set<String> instances = places.add(selection(router, destination, policy, state)
                         .of(router.in(destination, state.instances()), one -> one, one -> false));
                 parts.put(
                         destination,
@@ -168,7 +168,8 @@ final class StoreNameResolver extends NameResolver {
         args.getSynchronizationContext().execute(() -> to.onResult(result));
     }
 
-    private InstanceSelection selection(CallRouter.Destination to, ServicePolicy policy, ServiceState state) {
+    private InstanceSelection selection(
+            CallRouter router, CallRouter.Destination to, ServicePolicy policy, ServiceState state) {
         ResolveRequest wanted = target.query().request();
         return new InstanceSelection(
                 policy,
@@ -176,7 +177,8 @@ final class StoreNameResolver extends NameResolver {
                 // A subset specifies its own version.
                 to.subset().isEmpty() ? wanted.getVersion() : "",
                 wanted.getCallerZone(),
-                wanted.getCallerRegion());
+                wanted.getCallerRegion(),
+                router.policy().getFailoverZonesList());
     }
 
     /** Collects the resolved addresses of instances. */
