@@ -68,6 +68,24 @@ public final class ConfigValues {
                 + " (expected: json, properties, ini or dotenv, or yaml or toml from a subscription or structured())");
     }
 
+    /** The documents of an entry that are not empty. Only YAML can have more than one. */
+    static List<ConfigValues> documents(ConfigEntry entry) {
+        if (entry.getJsonDocuments().isEmpty()) {
+            ConfigValues only = of(entry);
+            return only.root == null ? List.of() : List.of(only);
+        }
+        ConfigValues all = json(entry.getJsonDocuments());
+        List<ConfigValues> documents = new ArrayList<>();
+        for (int i = 0; all.root instanceof List<?> roots && i < roots.size(); i++) {
+            if (roots.get(i) != null) {
+                ConfigValues document = new ConfigValues(roots.get(i), all.json);
+                document.written = walk(all.written(), "[" + i + "]");
+                documents.add(document);
+            }
+        }
+        return List.copyOf(documents);
+    }
+
     private static ConfigValues assignments(ConfigEntry entry) {
         try {
             return new ConfigValues(

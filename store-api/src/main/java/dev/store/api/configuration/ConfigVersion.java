@@ -5,6 +5,7 @@ import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -194,6 +195,15 @@ public final class ConfigVersion {
         ConfigVersion copy = new ConfigVersion(entry, true);
         copy.values = values;
         return copy;
+    }
+
+    /**
+     * Like {@link #values}, for YAML that may have several documents. Empty documents are left out.
+     *
+     * @throws IllegalStateException if the content is not available in structured form
+     */
+    public List<ConfigValues> documents() {
+        return ConfigValues.documents(entry);
     }
 
     ConfigEntry toProto() {
