@@ -3,7 +3,6 @@ package dev.store.harness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -58,21 +57,30 @@ public final class FaultProxy implements AutoCloseable {
 
     /** Opens a proxy to a target that may move. The target is resolved again for each connection. */
     static FaultProxy open(String host, Supplier<InetSocketAddress> target) {
+        return open(new InetSocketAddress(host, Ports.free()), target);
+    }
+
+    /** Opens a proxy that listens on this address. */
+    public static FaultProxy open(InetSocketAddress address, Supplier<InetSocketAddress> target) {
         try {
             ServerSocket server = new ServerSocket();
             server.setReuseAddress(true);
-            server.bind(new InetSocketAddress(InetAddress.getByName(host), Ports.free()));
+            server.bind(address);
             FaultProxy link = new FaultProxy(server, target);
             daemon("jepsen-link", link::accept);
             return link;
         } catch (IOException e) {
-            throw new HarnessException("cannot listen on " + host, e);
+            throw new HarnessException("cannot listen on " + address, e);
         }
     }
 
     /** The listening address, as host:port. */
-    String endpoint() {
+    public String endpoint() {
         return server.getInetAddress().getHostAddress() + ":" + port();
+    }
+
+    public InetSocketAddress address() {
+        return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
     int port() {
@@ -105,6 +113,10 @@ public final class FaultProxy implements AutoCloseable {
     public void refuse() {
         refusing = true;
         reset();
+    }
+
+    public boolean isRefusing() {
+        return refusing;
     }
 
     /** The open connections that sent data to the target within this time, ordered by total bytes, highest first. */

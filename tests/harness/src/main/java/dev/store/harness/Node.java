@@ -118,7 +118,7 @@ public final class Node implements AutoCloseable {
         return address.host() + ":" + address.clientPort();
     }
 
-    InetSocketAddress clientAddress() {
+    public InetSocketAddress clientAddress() {
         NodeAddress now = address;
         return unlessHidden(now.host(), now.clientPort());
     }

@@ -6,7 +6,6 @@ import dev.store.api.client.Entry;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
 import dev.store.api.discovery.ServiceInstance;
-import dev.store.api.discovery.ServiceQuery;
 import dev.store.api.locks.HeldLock;
 import dev.store.harness.Await;
 import dev.store.harness.FaultProxy;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The scenarios that every client must pass. All clients run each scenario together, so they see each other's writes and compete for
- * the same locks. {@code -Dstore.clients=go,java} selects some of them.
+ * the same locks. {@code -Dstore.clients=go,java} selects some of them, and {@code -Dstore.topology=BALANCER} a {@link Topology}.
  */
 @Timeout(1_200)
 class ClientScenariosIT {
@@ -50,7 +48,8 @@ class ClientScenariosIT {
     @BeforeAll
     @Timeout(1_200)
     static void start(@TempDir Path directory) throws Exception {
-        bed = new Testbed(directory);
+        Topology topology = Topology.valueOf(System.getProperty("store.topology", "MEMBERS"));
+        bed = new Testbed(directory, topology, Testbed.Credential.TOKEN);
     }
 
     @AfterEach
@@ -71,7 +70,7 @@ class ClientScenariosIT {
             assertThat(driver.call("swap", key, "other", "two").result()).isEqualTo("false");
             assertThat(driver.call("swap", key, "one", "two").result()).isEqualTo("true");
             assertThat(driver.call("get", key).result()).isEqualTo("two 2");
-            long swapped = stored(key).orElseThrow().modRevision();
+            long swapped = bed.stored(key).orElseThrow().modRevision();
             long deleted = driver.call("delete", key).number();
             assertThat(driver.call("get", key).result()).isEmpty();
 
@@ -127,9 +126,9 @@ class ClientScenariosIT {
                 .toList();
 
         lists.forEach(list -> list.awaitLatest("instances other"));
-        assertThat(registered()).filteredOn(ServiceInstance::draining).hasSameSizeAs(drains);
+        assertThat(bed.registered(name)).filteredOn(ServiceInstance::draining).hasSameSizeAs(drains);
         drains.forEach(Request::result);
-        assertThat(registered()).extracting(ServiceInstance::id).containsExactly("other");
+        assertThat(bed.registered(name)).extracting(ServiceInstance::id).containsExactly("other");
     }
 
     @Test
@@ -239,16 +238,37 @@ class ClientScenariosIT {
 
     @Test
     void aWriteWhoseResponseIsLostIsAppliedOnceEvenIfTheTokenChanges() {
-        List<Request> puts = putWithoutResponses();
+        List<Request> puts = bed.putWithoutResponses(name);
 
-        bed.changeUser();
+        bed.changeUser(name);
         bed.proxies().forEach(FaultProxy::heal);
 
         for (Request put : puts) {
             long revision = put.number();
-            Entry entry = stored(name + "/" + put.driver()).orElseThrow();
+            Entry entry = bed.stored(name + "/" + put.driver()).orElseThrow();
             assertThat(entry.version()).as("%s", put).isOne();
             assertThat(entry.modRevision()).as("%s", put).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void aWriteWhoseResponseIsLostIsNotRepeatedAsAnotherUser() {
+        bed.admin
+                .access()
+                .users()
+                .createWithoutPassword(name + "-first", Testbed.USER)
+                .join();
+        bed.useUser(name + "-first");
+        List<Request> puts = bed.putWithoutResponses(name);
+
+        bed.changeUser(name);
+        bed.admin.access().users().delete(name + "-first").join();
+        bed.proxies().forEach(FaultProxy::heal);
+
+        for (Request put : puts) {
+            assertThat(put.error()).as("%s", put).isEqualTo("OUTCOME_UNKNOWN unknown");
+            assertThat(bed.stored(name + "/" + put.driver()).orElseThrow().version())
+                    .isOne();
         }
     }
 
@@ -256,7 +276,7 @@ class ClientScenariosIT {
     void aClientThatIsCutOffReportsItsLossesAndTheOutcomesOfItsWrites() {
         List<Request> leases = bed.open("lease", 8_000);
         List<Request> locks = bed.open("lock", name + "/CLIENT", 8_000);
-        List<Request> applied = putWithoutResponses();
+        List<Request> applied = bed.putWithoutResponses(name);
 
         bed.disconnect();
 
@@ -273,7 +293,7 @@ class ClientScenariosIT {
                 assertThat(late.error()).as("%s", late).isEqualTo("LOCK_NOT_HELD definite");
             }
         }
-        assertThat(stored(name + "/never")).isEmpty();
+        assertThat(bed.stored(name + "/never")).isEmpty();
     }
 
     @Test
@@ -301,6 +321,16 @@ class ClientScenariosIT {
     }
 
     @Test
+    void connectionsAreDroppedSilently() {
+        Duration ttl = Duration.ofSeconds(15);
+        try (Workload workload = new Workload(bed, name, ttl)) {
+            bed.network.dropConnectionsSilently();
+            Await.sleep(ttl);
+            workload.verify();
+        }
+    }
+
+    @Test
     void allMembersRestart() {
         try (Workload workload = new Workload(bed, name, LONG_TTL)) {
             bed.cluster.nodes().forEach(Node::kill);
@@ -316,7 +346,7 @@ class ClientScenariosIT {
             Await.until(Request.TIMEOUT, Duration.ofSeconds(1), "the expiry of the token", () -> {
                 // A stream keeps the token with which it was opened.
                 bed.proxies().forEach(FaultProxy::reset);
-                return allAreUnauthenticated();
+                return bed.allAreUnauthenticated();
             });
             workload.publish();
             workload.publish();
@@ -330,7 +360,7 @@ class ClientScenariosIT {
         List<Request> locks =
                 bed.open("lock", name + "/CLIENT", Duration.ofHours(1).toMillis());
         bed.useTokenFor(Duration.ofMinutes(-1));
-        Await.until(Request.TIMEOUT, "the use of the expired token", this::allAreUnauthenticated);
+        Await.until(Request.TIMEOUT, "the use of the expired token", bed::allAreUnauthenticated);
 
         locks.forEach(Request::close);
         bed.heal();
@@ -346,14 +376,14 @@ class ClientScenariosIT {
         List<Request> lists = bed.open("instances", name);
 
         bed.admin.access().users().revoke(Testbed.USER, Testbed.USER).join();
-        // The clients reconnect meanwhile, and are denied.
-        Await.sleep(Duration.ofSeconds(2));
         versions.add(bed.publish(name, "denied"));
         bed.register(name, "late", 1);
+        Stream.concat(configs.stream(), lists.stream()).forEach(denied -> denied.awaitStale(true));
         bed.admin.access().users().grant(Testbed.USER, Testbed.USER).join();
 
         configs.forEach(config -> config.awaitExactly(versions));
         lists.forEach(list -> list.awaitLatest("instances late"));
+        Stream.concat(configs.stream(), lists.stream()).forEach(allowed -> allowed.awaitStale(false));
     }
 
     @Test
@@ -367,6 +397,7 @@ class ClientScenariosIT {
         Stream.concat(watches.stream(), mirrors.stream()).forEach(watch -> watch.awaitLatest(before));
 
         bed.disconnect();
+        Stream.of(watches, mirrors, configs, lists).flatMap(List::stream).forEach(cutOff -> cutOff.awaitStale(true));
         bed.admin.kv().delete(name + "/deleted").join();
         versions.addAll(List.of(bed.publish(name, "first"), bed.publish(name, "second")));
         bed.register(name, "late", 1);
@@ -456,30 +487,5 @@ class ClientScenariosIT {
         slow.forEach(listener -> listener.driver().call("resume", listener.id()));
         slowWatches.forEach(watch -> watch.awaitExactly(events));
         slowConfigs.forEach(config -> config.awaitExactly(versions));
-    }
-
-    /** Lets each client put its key, and waits until the cluster has applied the writes. No response reaches a client. */
-    private List<Request> putWithoutResponses() {
-        bed.proxies().forEach(proxy -> proxy.dropResponsesAfter(20_000));
-        List<Request> puts = bed.send("put", name + "/CLIENT", "x".repeat(20_000));
-        puts.forEach(put -> Await.value(Request.TIMEOUT, put.toString(), () -> stored(name + "/" + put.driver())));
-        return puts;
-    }
-
-    private boolean allAreUnauthenticated() {
-        return bed.send("get", name).stream()
-                .allMatch(get -> get.response().startsWith("error UNAUTHENTICATED definite"));
-    }
-
-    private static Optional<Entry> stored(String key) {
-        return bed.admin.kv().get(key).join().entry();
-    }
-
-    private List<ServiceInstance> registered() {
-        return bed.admin
-                .services()
-                .resolve(ServiceQuery.of(name).every().linearizable())
-                .join()
-                .instances();
     }
 }

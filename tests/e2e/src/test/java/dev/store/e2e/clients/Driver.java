@@ -31,15 +31,16 @@ final class Driver {
     private final AtomicLong ids = new AtomicLong();
     private final Map<String, Request> requests = new ConcurrentHashMap<>();
 
-    Driver(String name, Path directory, Map<String, String> environment) throws IOException {
+    Driver(String name, Path directory, List<String> launcher, Map<String, String> environment) throws IOException {
         this.name = name;
         this.log = directory.resolve(name + ".log");
         Path clients = Distribution.find().home().resolve("clients");
-        ProcessBuilder builder = new ProcessBuilder(command(name, directory))
+        ProcessBuilder builder = new ProcessBuilder(command(name, directory, launcher))
                 .directory(clients.toFile())
                 .redirectError(log.toFile());
         builder.environment().putAll(environment);
         builder.environment().put("STORE_TIMEOUT", CALL_TIMEOUT.toSeconds() + "s");
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         process = builder.start();
         input = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
         Thread reader = new Thread(this::readOutput, name + "-driver");
@@ -47,26 +48,29 @@ final class Driver {
         reader.start();
     }
 
-    /** The command that builds the driver or installs its libraries if necessary, and then runs it. */
-    private static List<String> command(String name, Path directory) {
-        String python = "PYTHONPATH=python/src exec \"$(python/environment newest)\" -B python/tests/driver.py \"$0\"";
-        String go = "go build -C go -race -o \"$0\" ./internal/driver && exec \"$0\"";
-        return switch (name) {
-            case "java" ->
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        JavaDriver.class.getName());
-            case "python" -> List.of("bash", "-c", python, "blocking");
-            case "asyncio" -> List.of("bash", "-c", python, "asyncio");
-            case "go" ->
-                List.of("bash", "-c", go, directory.resolve("go-driver").toString());
-            default ->
-                throw new IllegalArgumentException("client: " + name + " (expected: java, python, asyncio or go)");
-        };
+    /** The command that builds the driver or installs its libraries if necessary, and then runs it under the launcher. */
+    private static List<String> command(String name, Path directory, List<String> launcher) {
+        String python =
+                "PYTHONPATH=python/src exec \"$@\" \"$(python/environment newest)\" -B python/tests/driver.py \"$0\"";
+        String go = "go build -C go -race -o \"$0\" ./internal/driver && exec \"$@\" \"$0\"";
+        String java = "exec \"$@\" \"$0\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + JavaDriver.class.getName();
+        List<String> script =
+                switch (name) {
+                    case "java" ->
+                        List.of(
+                                java,
+                                Path.of(System.getProperty("java.home"), "bin", "java")
+                                        .toString());
+                    case "python" -> List.of(python, "blocking");
+                    case "asyncio" -> List.of(python, "asyncio");
+                    case "go" -> List.of(go, directory.resolve("go-driver").toString());
+                    default ->
+                        throw new IllegalArgumentException(
+                                "client: " + name + " (expected: java, python, asyncio or go)");
+                };
+        return Stream.of(List.of("bash", "-c"), script, launcher)
+                .flatMap(List::stream)
+                .toList();
     }
 
     private void readOutput() {

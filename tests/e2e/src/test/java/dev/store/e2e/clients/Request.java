@@ -90,6 +90,11 @@ final class Request {
         assertThat(events()).as("%s", this).containsExactlyElementsOf(expected);
     }
 
+    /** Waits until the client says that the resource is stale, or that it is not. */
+    void awaitStale(boolean stale) {
+        await("stale=" + stale, () -> driver.call("stale", id).result().equals(Boolean.toString(stale)));
+    }
+
     /** Closes the resource. That may fail during a fault, so the caller decides whether to check the response. */
     Request close() {
         Request closing = driver.send("close", id);

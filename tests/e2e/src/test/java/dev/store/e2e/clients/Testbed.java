@@ -1,5 +1,6 @@
 package dev.store.e2e.clients;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.store.api.access.AccessClient;
@@ -7,19 +8,20 @@ import dev.store.api.access.Action;
 import dev.store.api.access.Grant;
 import dev.store.api.access.Kind;
 import dev.store.api.access.Mode;
+import dev.store.api.client.Entry;
 import dev.store.api.client.Keys;
 import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
 import dev.store.api.configuration.Draft;
 import dev.store.api.discovery.Registration;
+import dev.store.api.discovery.ServiceInstance;
+import dev.store.api.discovery.ServiceQuery;
 import dev.store.api.files.MasterKeyFile;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.FaultProxy;
 import dev.store.harness.HarnessException;
 import dev.store.harness.Node;
-import dev.store.harness.StableEndpoints;
-import dev.store.harness.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,12 +32,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Three nodes with TLS and access control, and one driver for each client. The drivers have a narrow role, and reach the nodes
- * through proxies. The administrator connects directly, so it works while the drivers are cut off.
+ * through proxies. Their certificates and tokens are short-lived, and are renewed in time. The administrator connects directly,
+ * so it works while the drivers are cut off.
  */
 final class Testbed implements AutoCloseable {
     /** The prefix of all names that the drivers may use. */
@@ -44,25 +52,39 @@ final class Testbed implements AutoCloseable {
     /** The name of the drivers' user, and of its role. */
     static final String USER = "application";
 
+    /** What identifies the drivers. They present a certificate in both cases. */
+    enum Credential {
+        TOKEN,
+        CERTIFICATE
+    }
+
     final Cluster cluster;
     final StoreClient admin;
+    final Certificates certificates;
+    final ClientNetwork network;
     final List<Driver> drivers = new ArrayList<>();
     private final Path directory;
-    private final StableEndpoints endpoints;
     private final List<Request> opened = new ArrayList<>();
     private final JwtIssuer issuer = new JwtIssuer();
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
+    private final Future<?> renewing;
     private String currentUser = USER;
+    private boolean renewsToken = true;
 
-    Testbed(Path directory) throws IOException, GeneralSecurityException {
+    Testbed(Path directory, Topology topology, Credential credential) throws IOException, GeneralSecurityException {
         this.directory = directory;
-        Map<String, String> settings = new HashMap<>(TlsConfig.settings());
+        certificates = new Certificates(directory);
+        Map<String, String> settings = new HashMap<>(certificates.nodeSettings());
         settings.putAll(issuer.settings(directory.resolve("jwks.json")));
         MasterKeyFile.add(directory.resolve("master.key"));
         settings.put("secrets.key-file", directory.resolve("master.key").toString());
         cluster = Cluster.start(3, settings);
-        endpoints = new StableEndpoints(cluster.nodes());
-        StoreClientBuilder builder =
-                endpoints.client().endpoints(cluster.endpoints()).timeout(Duration.ofSeconds(30));
+        network = new ClientNetwork(topology, cluster.nodes(), directory);
+        StoreClientBuilder builder = StoreClient.builder()
+                .endpoints(cluster.endpoints())
+                .authorities(certificates.file("ca.pem"))
+                .serverName("localhost")
+                .timeout(Duration.ofSeconds(30));
         try (StoreClient anonymous = builder.build()) {
             builder.token(anonymous
                     .access()
@@ -73,25 +95,30 @@ final class Testbed implements AutoCloseable {
         }
         admin = builder.build();
         enforceAccessControl(admin.access());
-        useTokenFor(Duration.ofDays(1));
-        Map<String, String> environment = Map.of(
-                "STORE_ENDPOINTS",
-                String.join(",", endpoints.endpoints()),
-                "STORE_CA",
-                settings.get("tls.authorities"),
-                "STORE_SERVER_NAME",
-                "localhost",
-                "STORE_TOKEN",
-                "@" + directory.resolve("token"));
+        renew();
+        long interval = Certificates.LIFE.toMillis() / 2;
+        renewing = renewals.scheduleWithFixedDelay(this::renew, interval, interval, TimeUnit.MILLISECONDS);
+        Map<String, String> environment = new HashMap<>(certificates.driverEnvironment());
+        environment.put("STORE_ENDPOINTS", network.endpoints());
+        if (credential == Credential.TOKEN) {
+            environment.put("STORE_TOKEN", "@" + directory.resolve("token"));
+        }
         for (String name :
                 System.getProperty("store.clients", "asyncio,go,java,python").split(",", -1)) {
-            Driver driver = new Driver(name, directory, environment);
+            Driver driver = new Driver(name, directory, network.launcher(), environment);
             drivers.add(driver);
             Request first = driver.send("get", PREFIX);
             Await.until(Duration.ofMinutes(10), "the build of the driver " + name, () -> {
                 driver.requireRunning();
                 return first.isDone();
             });
+        }
+    }
+
+    private synchronized void renew() {
+        certificates.renew();
+        if (renewsToken) {
+            useToken(currentUser, Certificates.LIFE);
         }
     }
 
@@ -185,13 +212,37 @@ final class Testbed implements AutoCloseable {
                 .collect(Collectors.joining(" ", "instances ", ""));
     }
 
+    Optional<Entry> stored(String key) {
+        return admin.kv().get(key).join().entry();
+    }
+
+    List<ServiceInstance> registered(String service) {
+        return admin.services()
+                .resolve(ServiceQuery.of(service).every().linearizable())
+                .join()
+                .instances();
+    }
+
+    /** Lets each client put its key, and waits until the cluster has applied the writes. No response reaches a client. */
+    List<Request> putWithoutResponses(String prefix) {
+        proxies().forEach(proxy -> proxy.dropResponsesAfter(20_000));
+        List<Request> puts = send("put", prefix + "/CLIENT", "x".repeat(20_000));
+        puts.forEach(put -> Await.value(Request.TIMEOUT, put.toString(), () -> stored(prefix + "/" + put.driver())));
+        return puts;
+    }
+
+    boolean allAreUnauthenticated() {
+        return send("get", PREFIX).stream()
+                .allMatch(get -> get.response().startsWith("error UNAUTHENTICATED definite"));
+    }
+
     List<FaultProxy> proxies() {
-        return endpoints.proxies();
+        return network.proxies();
     }
 
     /** Makes all clients connect to this member, so that its failure affects them. Lasts until {@link #heal}. */
     void allowOnly(Node member) {
-        FaultProxy allowed = proxies().get(cluster.nodes().indexOf(member));
+        FaultProxy allowed = network.proxyOf(member);
         proxies().stream().filter(proxy -> proxy != allowed).forEach(FaultProxy::refuse);
     }
 
@@ -199,15 +250,22 @@ final class Testbed implements AutoCloseable {
         proxies().forEach(FaultProxy::refuse);
     }
 
-    /** Replaces the drivers' token with one that expires after this time. */
-    void useTokenFor(Duration life) {
+    /** Replaces the drivers' token with one that expires after this time, and is not renewed until {@link #heal}. */
+    synchronized void useTokenFor(Duration life) {
+        renewsToken = false;
         useToken(USER, life);
     }
 
     /** Replaces the drivers' token with that of a user who has one more role. */
-    void changeUser() {
-        admin.access().users().createWithoutPassword("other", USER, "harness").join();
-        useToken("other", Duration.ofDays(1));
+    void changeUser(String other) {
+        admin.access().users().createWithoutPassword(other, USER, "harness").join();
+        useUser(other);
+    }
+
+    /** Gives the drivers tokens of this user, which are renewed in time. */
+    synchronized void useUser(String user) {
+        renewsToken = true;
+        useToken(user, Certificates.LIFE);
     }
 
     private void useToken(String user, Duration life) {
@@ -226,7 +284,7 @@ final class Testbed implements AutoCloseable {
 
     /** Removes the faults of the proxies and of the token. */
     void heal() {
-        useTokenFor(Duration.ofDays(1));
+        useUser(USER);
         proxies().forEach(FaultProxy::heal);
     }
 
@@ -253,9 +311,12 @@ final class Testbed implements AutoCloseable {
     @Override
     public void close() {
         try (cluster;
-                endpoints;
+                network;
                 admin) {
             assertAll(drivers.stream().map(driver -> driver::stop));
+            assertThat(renewing).as("the renewal of the credentials").isNotDone();
+        } finally {
+            renewals.shutdownNow();
         }
     }
 }

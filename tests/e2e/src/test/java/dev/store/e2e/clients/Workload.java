@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ final class Workload implements AutoCloseable {
 
     private final AtomicLong lastToken = new AtomicLong();
     private volatile boolean stopping;
+    private volatile boolean failuresForbidden;
 
     private record Loop(String name, CompletableFuture<Void> done, AtomicLong successes) {}
 
@@ -86,20 +88,34 @@ final class Workload implements AutoCloseable {
     private boolean write(Driver driver, String key) {
         Request put = driver.send("put", key, "value");
         writes.put(key, put);
-        return put.succeeded();
+        return succeeded(put);
     }
 
     private boolean lock(Driver driver) {
         Request lock = driver.send("lock", name, ttl.toMillis());
-        if (!lock.succeeded()) {
+        if (!succeeded(lock)) {
             return false;
         }
         assertThat(holder.getAndSet(lock)).as("the other holder at %s", lock).isNull();
         assertThat(lastToken.getAndSet(lock.number())).as("%s", lock).isLessThan(lock.number());
         Request fenced = driver.send("fenced-put", name, lock.number(), name + "/fenced", driver);
         assertThat(fenced.response()).as("%s", fenced).doesNotContain("LOCK_NOT_HELD");
+        boolean written = succeeded(fenced);
         holder.set(null);
-        return lock.close().succeeded();
+        return succeeded(lock.close()) && written;
+    }
+
+    private boolean succeeded(Request request) {
+        assertThat(request.succeeded() || !failuresForbidden)
+                .withFailMessage(() -> request + ": " + request.response() + "\n"
+                        + request.driver().log())
+                .isTrue();
+        return request.succeeded();
+    }
+
+    /** From now on, a call that fails also fails the scenario. */
+    void forbidFailures() {
+        failuresForbidden = true;
     }
 
     /** Publishes a version and writes a key as the administrator, which also works while the clients cannot. */
@@ -144,6 +160,7 @@ final class Workload implements AutoCloseable {
                 bed.admin.locks().campaign(name + "-election", Bytes.of("late")).join()) {
             observers.forEach(observer -> observer.awaitLatest("leader late"));
         }
+        Stream.of(watches, configs, instances, observers).flatMap(List::stream).forEach(one -> one.awaitStale(false));
         for (Request lease : leases) {
             assertThat(lease.events()).as("%s", lease).isEmpty();
             lease.driver().call("put", name + "/leased", "value", lease.number());
