@@ -239,16 +239,26 @@ public final class RegisteredInstance implements LiveResource, AutoCloseable {
 
     /**
      * Stops the heartbeats and deregisters the instance. Returns false if it was already gone, or if this or another
-     * process has since registered it again.
+     * process has since registered it again. If the cluster is unreachable, the result is an error, and the client
+     * deregisters an ephemeral instance when it can.
      */
     public CompletableFuture<Boolean> deregister() {
         return services.own().serialized(name, () -> {
             RegisteredInstance present = services.own().find(name);
             services.own().remove(this);
             return present == null || present == this
-                    ? services.remove(ref())
+                    ? services.remove(ref()).whenComplete((found, failure) -> removeLaterIfUnreached(failure))
                     : CompletableFuture.completedFuture(false);
         });
+    }
+
+    /** A new leader restarts every TTL, so callers would otherwise get this instance for a whole TTL after an outage. */
+    private void removeLaterIfUnreached(@Nullable Throwable failure) {
+        if (failure != null
+                && ephemeral()
+                && GrpcErrors.fromGrpc(failure).code().retryable()) {
+            new RegistrationRollback(services, this).after(null);
+        }
     }
 
     /** Stops the heartbeats without deregistering. An ephemeral instance then expires. */

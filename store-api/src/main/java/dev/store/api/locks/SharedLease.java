@@ -2,10 +2,12 @@ package dev.store.api.locks;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
+import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
 import dev.store.api.client.Lease;
 import dev.store.api.client.LeaseClient;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedLease {
     /** A lock attaches two keys to its lease. The rest of the lease's limit is slack for concurrent requests. */
     private static final int USERS_MAX = Limits.LEASE_KEYS * 2 / 5;
+
+    private static final Duration REVOCATION_TIMEOUT = Duration.ofMinutes(10);
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(5));
 
     private final LeaseClient leases;
     private final Calls calls;
@@ -103,8 +108,7 @@ final class SharedLease {
     }
 
     /**
-     * Stops renewing a lease immediately if it has no references, so that entries that cannot be removed expire with
-     * it.
+     * Gives a lease up immediately if it has no references, so that entries that cannot be removed end with it.
      */
     void letGoIfUnused(Lease of) {
         synchronized (this) {
@@ -114,7 +118,26 @@ final class SharedLease {
             }
             lease = null;
         }
-        of.letGo();
+        giveUp(of);
+    }
+
+    /**
+     * Stops renewing a lease, and revokes it when the cluster is reachable. A new leader restarts every TTL, so the lease would
+     * otherwise block its locks for a whole TTL after an outage.
+     */
+    private void giveUp(Lease of) {
+        revoke(of, System.nanoTime() + REVOCATION_TIMEOUT.toNanos(), 0);
+    }
+
+    private void revoke(Lease of, long untilNanos, int failures) {
+        var unused = of.revoke().whenComplete((revoked, failure) -> {
+            if (failure != null
+                    && GrpcErrors.fromGrpc(failure).code().retryable()
+                    && untilNanos - System.nanoTime() > 0
+                    && !calls.closed()) {
+                var unusedTask = calls.after(BACKOFF.pause(failures), () -> revoke(of, untilNanos, failures + 1));
+            }
+        });
     }
 
     /**
@@ -149,6 +172,10 @@ final class SharedLease {
             }
             if (toNotify != null) {
                 toNotify.forEach(listener -> listener.accept(cause));
+            }
+            // The holders have been told first. Any other cause is the cluster's own verdict on the lease.
+            if (cause.code().retryable()) {
+                giveUp(opened);
             }
         });
     }
