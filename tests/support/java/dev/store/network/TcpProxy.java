@@ -17,6 +17,8 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicInteger linksOpened = new AtomicInteger();
     private final AtomicInteger accepted = new AtomicInteger();
     private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger toSilence = new AtomicInteger();
+    private volatile int targetPort;
     private volatile boolean refuses;
     private volatile boolean refuseLinks;
     private boolean hangs;
@@ -35,9 +37,10 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private TcpProxy(int targetPort) throws IOException {
+        this.targetPort = targetPort;
         daemon(() -> {
             while (!server.isClosed()) {
-                accept(targetPort);
+                accept();
             }
         });
     }
@@ -63,7 +66,17 @@ public final class TcpProxy implements AutoCloseable {
         dropReplies();
     }
 
-    /** Does the same, but only for the current replication links. */
+    /** Makes the next connections carry nothing, as when a balancer chooses a stopped process. */
+    public void silenceNext(int count) {
+        toSilence.set(count);
+    }
+
+    /** Sends new connections to another port, as a balancer does. */
+    public void redirect(int port) {
+        targetPort = port;
+    }
+
+    /** Silences only the current replication links. */
     public void silenceLinks() {
         connections.stream().filter(connection -> connection.link).forEach(link -> link.dropRequests = true);
     }
@@ -132,7 +145,7 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private void accept(int targetPort) {
+    private void accept() {
         try {
             Socket near = server.accept();
             if (refuses) {
@@ -143,6 +156,8 @@ public final class TcpProxy implements AutoCloseable {
             accepted.incrementAndGet();
             try {
                 Connection connection = new Connection(near, new Socket(server.getInetAddress(), targetPort));
+                connection.dropRequests = toSilence.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+                connection.dropReplies = connection.dropRequests;
                 connections.add(connection);
                 daemon(() -> copy(connection, true));
                 daemon(() -> copy(connection, false));

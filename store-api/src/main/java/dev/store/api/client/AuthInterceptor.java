@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +29,8 @@ final class AuthInterceptor implements ClientInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final String REPLACED = "replaced_credential";
+
     private final TokenSource tokenSource;
 
     AuthInterceptor(TokenSource tokenSource) {
@@ -36,7 +39,9 @@ final class AuthInterceptor implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        if (method.getFullMethodName().equals(AccessGrpc.getLoginMethod().getFullMethodName())) {
+        // A health check must not wait for a login.
+        if (ReadinessProbe.isCheck(method)
+                || method.getFullMethodName().equals(AccessGrpc.getLoginMethod().getFullMethodName())) {
             return next.newCall(method, options);
         }
         TokenCredentials sent = new TokenCredentials(options.getOption(RetryingCall.TOKEN));
@@ -48,9 +53,7 @@ final class AuthInterceptor implements ClientInterceptor {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
                                 if (status.getCode() == Status.Code.UNAUTHENTICATED && sent.canBeReplaced()) {
-                                    StatusRuntimeException again = anotherToken();
-                                    Metadata details = again.getTrailers();
-                                    super.onClose(again.getStatus(), details == null ? new Metadata() : details);
+                                    closeAsReplaced(delegate(), "token");
                                 } else {
                                     super.onClose(status, trailers);
                                 }
@@ -79,27 +82,41 @@ final class AuthInterceptor implements ClientInterceptor {
         return current.getNow(null);
     }
 
-    private static StatusRuntimeException anotherToken() {
-        return GrpcErrors.toGrpc(new StoreException(
-                ErrorCode.NOT_READY, "token: rejected before its expiry time; the client is obtaining a new one"));
+    /** Closes a call with an error that has it repeated, because the client has replaced the refused credential. */
+    static void closeAsReplaced(ClientCall.Listener<?> listener, String credential) {
+        StatusRuntimeException again = GrpcErrors.toGrpc(new StoreException(
+                ErrorCode.NOT_READY,
+                credential + ": rejected; the client is obtaining a new one",
+                Map.of(REPLACED, credential),
+                null));
+        Metadata details = again.getTrailers();
+        listener.onClose(again.getStatus(), details == null ? new Metadata() : details);
+    }
+
+    /** Whether an error comes from {@link #closeAsReplaced}, and so says nothing about the member. */
+    static boolean isReplaced(StoreException error) {
+        return error.details().containsKey(REPLACED);
     }
 
     /** The credentials of one call, which remember the token that was sent. */
     private final class TokenCredentials extends CallCredentials {
         private final AtomicReference<@Nullable String> token;
 
-        /** Creates credentials that present the token of an earlier attempt, if {@code shared} holds one. */
+        /** The token of an earlier attempt that may have been applied; null if there was none. */
+        private final @Nullable String earlier;
+
+        /** Creates credentials that keep the identity of the token in {@code shared}, if it holds one. */
         TokenCredentials(@Nullable AtomicReference<@Nullable String> shared) {
             token = shared == null ? new AtomicReference<@Nullable String>() : shared;
+            earlier = token.get();
         }
 
         @Override
         public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
-            String earlier = token.get();
-            TokenSource source = earlier == null ? tokenSource : TokenSource.fixed(earlier);
-            source.fetch(new TokenSource.Callback() {
+            tokenSource.fetch(new TokenSource.Callback() {
                 @Override
-                public void token(String given) {
+                public void token(String newest) {
+                    String given = earlier == null || tokenSource.keepsIdentity(earlier, newest) ? newest : earlier;
                     token.set(given);
                     Metadata headers = new Metadata();
                     headers.put(AUTHORIZATION, "Bearer " + given);
@@ -116,8 +133,10 @@ final class AuthInterceptor implements ClientInterceptor {
         }
 
         private boolean canBeReplaced() {
-            String refused = token.getAndSet(null);
-            return refused != null && tokenSource.canReplace(refused);
+            String refused = token.get();
+            return refused != null
+                    && tokenSource.canReplace(refused)
+                    && (earlier == null || tokenSource.keepsIdentity(earlier, AuthInterceptor.this.token()));
         }
     }
 }

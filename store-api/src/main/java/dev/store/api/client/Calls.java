@@ -167,6 +167,14 @@ public final class Calls {
          * @param error the reason; null if the member closed the stream normally, or if the client has moved to another member
          */
         void onEnd(@Nullable StoreException error);
+
+        /**
+         * Tells a long poll that its connection is retired, so that it should be sent again. The call stays open until it is
+         * cancelled. This may be called more than once, and on any thread.
+         *
+         * @param unresponsive whether the member may not have received the request yet
+         */
+        default void onRetired(boolean unresponsive) {}
     }
 
     /** A bidirectional streaming call. */

@@ -1,11 +1,15 @@
 package dev.store.api.client;
 
+import dev.store.api.tls.TlsFiles;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.TlsChannelCredentials;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates gRPC channels with the transport that is on the class path: Netty by default, or OkHttp. */
@@ -16,36 +20,73 @@ final class ChannelFactory {
     private static final int WINDOW_BYTES = 2 << 20;
 
     private final ChannelCredentials credentials;
+    private final @Nullable TlsFiles files;
     private final long pingSeconds;
     private final ColdStart coldStart;
     private final @Nullable String serverName;
     private final @Nullable ClientInterceptor authInterceptor;
+    private final Timer timer = new Timer();
+    private final Hangs hangs = new Hangs();
 
     ChannelFactory(ChannelCredentials credentials, long pingSeconds) {
         this(credentials, pingSeconds, ColdStart.OF_PROCESS);
     }
 
     ChannelFactory(ChannelCredentials credentials, long pingSeconds, ColdStart coldStart) {
-        this(credentials, pingSeconds, coldStart, null, null);
+        this(credentials, null, pingSeconds, coldStart, null, null);
     }
 
     /**
      * Creates the factory.
      *
+     * @param credentials the credentials of all connections if there are no files
+     * @param files the TLS files, whose current version each new connection uses
      * @param serverName the name to expect in the members' certificates; null for the host that is dialed
      * @param authInterceptor adds credentials to each call; null for anonymous calls
      */
     ChannelFactory(
             ChannelCredentials credentials,
+            @Nullable TlsFiles files,
             long pingSeconds,
             ColdStart coldStart,
             @Nullable String serverName,
             @Nullable ClientInterceptor authInterceptor) {
         this.credentials = credentials;
+        this.files = files;
         this.pingSeconds = pingSeconds;
         this.coldStart = coldStart;
         this.serverName = serverName;
         this.authInterceptor = authInterceptor;
+    }
+
+    /** The client's timer. */
+    Timer timer() {
+        return timer;
+    }
+
+    Hangs hangs() {
+        return hangs;
+    }
+
+    boolean hasFiles() {
+        return files != null;
+    }
+
+    /** Whether the TLS files have been replaced since the connection was created. */
+    boolean isOutdated(Connection connection) {
+        return files != null && files.snapshot() != connection.tls();
+    }
+
+    /** The identity that a connection gives its calls. Empty if it gives none, or if a token takes precedence. */
+    String identity(Connection connection) {
+        TlsFiles tls = connection.tls();
+        return tls == null || authInterceptor != null ? "" : tls.identity();
+    }
+
+    String certificateHint() {
+        return files == null
+                ? ""
+                : files.expiredCertificate().map(text -> "; " + text).orElse("");
     }
 
     ColdStart coldStart() {
@@ -57,10 +98,28 @@ final class ChannelFactory {
         return authInterceptor instanceof AuthInterceptor tokens ? tokens.token() : null;
     }
 
-    ManagedChannel make(String address) {
-        // In a URI, brackets are allowed only around a host, and here the address is a path (RFC 3986, 3.2.2).
-        String target = "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
-        ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(target, credentials)
+    Connection connect(Endpoint endpoint, Dialer dialer) {
+        TlsFiles tls = files == null ? null : files.snapshot();
+        ManagedChannel channel = make(dialer, tls == null ? credentials : credentials(tls));
+        return new Connection(endpoint, channel, tls, timer);
+    }
+
+    private static ChannelCredentials credentials(TlsFiles tls) {
+        TlsChannelCredentials.Builder secure = TlsChannelCredentials.newBuilder();
+        TrustManager[] trust = tls.trustManagers();
+        if (trust != null) {
+            secure.trustManager(trust);
+        }
+        KeyManager[] keys = tls.keyManagers();
+        if (keys != null) {
+            secure.keyManager(keys);
+        }
+        return secure.build();
+    }
+
+    private ManagedChannel make(Dialer dialer, ChannelCredentials security) {
+        ManagedChannelBuilder<?> builder = Grpc.newChannelBuilder(dialer.target(), security)
+                .defaultLoadBalancingPolicy(ConnectionRace.POLICY)
                 // This client does its own retries, because only it knows which ones are safe.
                 .disableRetry()
                 .disableServiceConfigLookUp()

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientContext {
     private static final long MIN_TIMEOUT_NANOS = 10_000_000L;
 
+    private static final Backoff FILE_CHECKS = new Backoff(1_000_000_000L, 1_000_000_000L);
+
     /** Further namespaces share one tracker. Revisions count for the whole cluster, so their reads stay monotonic. */
     static final int MAX_TRACKED_NAMESPACES = 1_000;
 
@@ -26,7 +28,7 @@ final class ClientContext {
     private final @Nullable Executor callbacks;
     private final @Nullable TraceContext trace;
     private final @Nullable ConfigInstance caller;
-    private final Timer timer = new Timer();
+    private final Timer timer;
     private final OpenCaches caches = new OpenCaches();
     private final Map<String, RevisionTracker> sessions = new ConcurrentHashMap<>();
     private final RevisionTracker otherNamespaces = new RevisionTracker();
@@ -60,7 +62,28 @@ final class ClientContext {
         this.writeRouter = new WriteRouter(endpoints);
         this.failFast = failFast;
         this.callbacks = callbacks;
+        this.timer = endpoints.channels().timer();
         endpoints.rebalanceWith(new Rebalancer(this));
+        if (endpoints.channels().hasFiles()) {
+            checkFilesLater();
+        }
+    }
+
+    /** An idle client must also connect with its renewed certificate before the old one expires. */
+    private void checkFilesLater() {
+        timer.after(FILE_CHECKS.pauseNanos(0), () -> {
+            if (!closed) {
+                workers().execute(this::checkFiles);
+            }
+        });
+    }
+
+    private void checkFiles() {
+        try {
+            endpoints.renewOutdated();
+        } finally {
+            checkFilesLater();
+        }
     }
 
     Endpoints endpoints() {

@@ -17,6 +17,9 @@ final class Endpoints {
     /** How many endpoints outside the list keep their channels. A cluster has far fewer members. */
     static final int MAX_OTHERS = 256;
 
+    /** How many members a client should be able to try in a row. With fewer endpoints, it connects to the same address again. */
+    static final int PATHS = 3;
+
     private final ChannelFactory channelFactory;
     private final boolean shuffled;
     private final Outage<Endpoint> outage = new Outage<>();
@@ -36,7 +39,7 @@ final class Endpoints {
         this.shuffled = shuffled;
         List<Endpoint> list = new ArrayList<>(addresses.size());
         for (String address : addresses) {
-            list.add(new Endpoint(address, channelFactory, outage));
+            list.add(new Endpoint(address, channelFactory, outage, this::size));
         }
         this.all = list;
         this.preferred = list.size() == 1 ? list.get(0) : ranked().get(0);
@@ -47,6 +50,20 @@ final class Endpoints {
         return shuffled
                 ? all.stream().sorted(Comparator.comparingLong(Endpoint::rank)).toList()
                 : all;
+    }
+
+    ChannelFactory channels() {
+        return channelFactory;
+    }
+
+    /** Replaces the connections whose TLS files have changed. It reads these files. */
+    void renewOutdated() {
+        List<Endpoint> list;
+        synchronized (this) {
+            list = new ArrayList<>(all);
+            list.addAll(others);
+        }
+        list.forEach(Endpoint::renewIfOutdated);
     }
 
     void rebalanceWith(Rebalancer checks) {
@@ -201,7 +218,7 @@ final class Endpoints {
                         kept = endpoint;
                     }
                 }
-                Endpoint endpoint = kept != null ? kept : new Endpoint(address, channelFactory, outage);
+                Endpoint endpoint = kept != null ? kept : new Endpoint(address, channelFactory, outage, this::size);
                 gone.remove(endpoint);
                 list.add(endpoint);
             }

@@ -1,6 +1,5 @@
 package dev.store.api.client;
 
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseKeepAliveRequest;
@@ -8,7 +7,6 @@ import dev.store.api.v1.LeaseKeepAliveResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
@@ -16,7 +14,7 @@ import io.grpc.Status;
 final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
     private final LeaseRenewer keepAlives;
     private final Endpoint endpoint;
-    private final ManagedChannel channel;
+    private final Connection channel;
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
     private volatile Runnable unregister = () -> {};
 
@@ -28,21 +26,16 @@ final class KeepAliveStream extends ClientCall.Listener<LeaseKeepAliveResponse> 
     }
 
     void open() {
-        unregister = endpoint.onLeave(() -> keepAlives.context().execute(this::leave));
+        unregister = channel.onLeave(why -> keepAlives.context().execute(() -> keepAlives.moved(this)));
         call.start(this, new Metadata());
         call.request(4);
-    }
-
-    private void leave() {
-        close();
-        keepAlives.ended(this, new StoreException(ErrorCode.CANCELED, "the client has moved to another member"));
     }
 
     Endpoint endpoint() {
         return endpoint;
     }
 
-    ManagedChannel channel() {
+    Connection channel() {
         return channel;
     }
 

@@ -137,29 +137,25 @@ final class LeaseRenewer {
         return null;
     }
 
-    /**
-     * Hedges an unresponsive stream by also trying another member. If there is only one member, opens a new stream to
-     * it.
-     */
+    /** Hedges an unresponsive stream with another one, to the next endpoint. Its watchdog replaces a silent connection. */
     private void hedge(KeepAliveStream hung) {
         StoreException cause = new StoreException(
                 ErrorCode.DEADLINE_EXCEEDED,
                 hung.endpoint().address() + ": no response to a keepalive within " + hedgeDelayNanos() / 1_000_000
                         + " ms");
-        if (clientContext.endpoints().size() == 1) {
-            hung.close();
-            ended(hung, cause);
-            return;
-        }
         if (clientContext.endpoints().outageWaitNanos(Long.MAX_VALUE) > 0) {
             failures = 0; // The backoff has grown during the outage, and little of the TTL is left.
         }
-        slow.add(hung);
+        keepAsSlow(hung);
+        lost(hung, cause);
+    }
+
+    private void keepAsSlow(KeepAliveStream late) {
+        slow.add(late);
         if (slow.size() >= MEMBERS_IN_TURN) {
             // Keep the oldest stream: if all members are slow, its response is the one that arrives in time.
             closeSlow(slow.remove(1));
         }
-        lost(hung, cause);
     }
 
     private void closeSlow(KeepAliveStream late) {
@@ -203,7 +199,7 @@ final class LeaseRenewer {
             return endpoints.pick(null);
         }
         Set<Endpoint> tried = new LinkedHashSet<>();
-        slow.forEach(late -> tried.add(late.endpoint()));
+        slow.stream().filter(late -> !late.channel().isRetired()).forEach(late -> tried.add(late.endpoint()));
         if (failed != null) {
             tried.add(failed);
         }
@@ -284,10 +280,10 @@ final class LeaseRenewer {
      * respond late.
      */
     private long hedgeDelayNanos() {
-        int members = Math.min(MEMBERS_IN_TURN, clientContext.endpoints().size());
-        return members == 1
-                ? thirdOfTtlNanos()
-                : Math.max(MIN_HEDGE_DELAY_NANOS, (long) (thirdOfTtlNanos() * jitter / members));
+        int members = Math.min(
+                MEMBERS_IN_TURN,
+                Math.max(Endpoints.PATHS, clientContext.endpoints().size()));
+        return Math.max(MIN_HEDGE_DELAY_NANOS, (long) (thirdOfTtlNanos() * jitter / members));
     }
 
     private long thirdOfTtlNanos() {
@@ -316,7 +312,13 @@ final class LeaseRenewer {
         failed = null;
         lastFailure = null;
         from.endpoint().succeeded();
-        if (slow.remove(from)) {
+        if (from.channel().isRetired() && slow.contains(from)) {
+            // Its renewals count, but the next ones need another connection.
+            if (oldestOn(from) == null) {
+                slow.remove(from);
+                from.close();
+            }
+        } else if (slow.remove(from)) {
             // The slow stream has responded before its replacement, so switch back to it.
             if (stream != null) {
                 slow.add(stream);
@@ -357,9 +359,29 @@ final class LeaseRenewer {
         return true;
     }
 
+    /** Leaves a connection that the client no longer uses. A late response to a renewal in flight still counts. */
+    void moved(KeepAliveStream from) {
+        if (from != stream) {
+            return;
+        }
+        stream = null;
+        if (oldestOn(from) == null) {
+            from.close();
+        } else {
+            keepAsSlow(from);
+            makeDue(from, System.nanoTime());
+        }
+        tick();
+    }
+
     void ended(KeepAliveStream from, StoreException cause) {
         if (slow.remove(from)) {
             inFlight.removeIf(batch -> batch.on() == from);
+        } else if (from == stream && AuthInterceptor.isReplaced(cause)) {
+            stream = null;
+            makeDue(from, System.nanoTime());
+            inFlight.removeIf(batch -> batch.on() == from);
+            tick();
         } else if (from == stream) {
             if (cause.code() == ErrorCode.PERMISSION_DENIED) {
                 failFirstRenewals(from, cause);
@@ -406,6 +428,18 @@ final class LeaseRenewer {
         stream = null;
         jitter = nextJitter();
         long now = System.nanoTime();
+        makeDue(from, now);
+        from.endpoint().failed(cause.code(), from.channel());
+        failed = from.endpoint();
+        lastFailure = cause;
+        failures++;
+        int members = clientContext.endpoints().size();
+        pausedUntilNanos = failures < members ? now : now + BACKOFF.pauseNanos(failures);
+        paused = true;
+        tick();
+    }
+
+    private void makeDue(KeepAliveStream from, long now) {
         for (Batch batch : inFlight) {
             if (batch.on() == from) {
                 for (List<RenewedLease> leases : batch.leases().values()) {
@@ -413,15 +447,6 @@ final class LeaseRenewer {
                 }
             }
         }
-        from.endpoint().failed(cause.code(), from.channel());
-        failed = from.endpoint();
-        lastFailure = cause;
-        failures++;
-        int members = clientContext.endpoints().size();
-        boolean other = members > 1 && failures < members;
-        pausedUntilNanos = other ? now : now + BACKOFF.pauseNanos(failures);
-        paused = true;
-        tick();
     }
 
     private StoreException notAcknowledged(RenewedLease lease) {

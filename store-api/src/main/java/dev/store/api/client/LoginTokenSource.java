@@ -126,6 +126,11 @@ final class LoginTokenSource implements TokenSource {
     }
 
     @Override
+    public boolean keepsIdentity(String earlier, @Nullable String later) {
+        return true; // Every login is by the same user.
+    }
+
+    @Override
     public synchronized boolean canReplace(String refused) {
         if (!refused.equals(token)) {
             return true;

@@ -6,15 +6,15 @@ import dev.store.api.error.StoreException;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /** A streaming call to one member, which records that member's failures. */
 final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Stream<Q> {
     private final Endpoint endpoint;
-    private final ManagedChannel channel;
+    private final Connection channel;
     private final ClientCall<Q, R> call;
     private final Calls.StreamListener<R> listener;
 
@@ -34,7 +34,7 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     /** Whether the call was ended because the client has moved to another member. */
     private volatile boolean moved;
 
-    /** Whether the call is a stream. A long poll stays where it is until it completes. */
+    /** Whether the call is a stream. A long poll must not be cancelled, because it would lose its place in a queue. */
     private final boolean movable;
 
     @GuardedBy("this")
@@ -64,13 +64,28 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     void open() {
         call.start(this, new Metadata());
         call.request(1);
+        // After an outage, the client waits longer for a busy member.
+        Watchdog.Wait start = endpoint.isAwaited() ? null : channel.watchdog().watchStart(this::leave);
+        Runnable stay = channel.onLeave(this::move);
         synchronized (this) {
-            if (movable && !ended) {
-                unregister = endpoint.onLeave(() -> {
-                    moved = true;
-                    cancel();
-                });
+            unregister = () -> {
+                stay.run();
+                if (start != null) {
+                    start.end();
+                }
+            };
+            if (ended) {
+                unregister.run();
             }
+        }
+    }
+
+    private void move(Connection.Move why) {
+        if (movable) {
+            moved = true;
+            cancel();
+        } else if (why != Connection.Move.REBALANCED) {
+            listener.onRetired(why == Connection.Move.UNRESPONSIVE);
         }
     }
 
@@ -91,7 +106,7 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     @Override
     public void cancel() {
         canceled = true;
-        end("canceled by the caller");
+        end("canceled by the caller", null);
     }
 
     @Override
@@ -99,14 +114,14 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
         // Mark the failure now, because the caller picks another member next.
         endpoint.failed(ErrorCode.DEADLINE_EXCEEDED, channel);
         canceled = true;
-        end("no response");
+        end("no response", new StoreException(ErrorCode.DEADLINE_EXCEEDED, endpoint.address() + " did not respond"));
     }
 
-    private void end(String why) {
+    private void end(String why, @Nullable StoreException cause) {
         synchronized (this) {
             ended = true;
         }
-        call.cancel(why, null);
+        call.cancel(why, cause);
     }
 
     @Override
@@ -131,9 +146,12 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
         }
         StoreException error = StatusTranslator.of(
                 status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
-        if (!canceled) {
+        // The stream has started just as its connection was retired, or needs only the client's newer credential.
+        boolean routine =
+                (channel.isRetired() && error.code() == ErrorCode.UNREACHABLE) || AuthInterceptor.isReplaced(error);
+        if (!canceled && !routine) {
             endpoint.failed(error.code(), channel);
         }
-        listener.onEnd(error);
+        listener.onEnd(routine && movable ? null : error);
     }
 }

@@ -14,7 +14,6 @@ import dev.store.api.v1.SortTarget;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Iterator;
@@ -127,6 +126,10 @@ final class RangeStream implements EntryStream {
             opened.call.request(1);
             opened.call.sendMessage(request());
             opened.call.halfClose();
+            if (attempt == opened) {
+                opened.wait =
+                        opened.channel.watchdog().watch(scope.settings.timeoutNanos() / Endpoints.PATHS, opened.call);
+            }
         }
     }
 
@@ -182,6 +185,9 @@ final class RangeStream implements EntryStream {
         StoreException error;
         long pauseNanos;
         synchronized (this) {
+            if (from.wait != null) {
+                from.wait.end();
+            }
             if (from != attempt) {
                 return;
             }
@@ -308,8 +314,9 @@ final class RangeStream implements EntryStream {
     /** The gRPC stream from one member. */
     private final class Attempt extends ClientCall.Listener<RangeChunk> {
         private final Endpoint endpoint;
-        private final ManagedChannel channel;
+        private final Connection channel;
         private final ClientCall<RangeRequest, RangeChunk> call;
+        private Watchdog.@Nullable Wait wait;
         private long count;
         private long total = -1;
 

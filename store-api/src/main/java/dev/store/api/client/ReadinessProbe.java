@@ -29,12 +29,25 @@ final class ReadinessProbe extends ClientCall.Listener<Int32Value> {
     private static final int SERVING = 1;
 
     /** A member that takes longer is too busy for more clients. */
-    private static final long TIMEOUT_SECONDS = 2;
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    /** The result of a health check. */
+    enum Health {
+        READY,
+        NOT_READY,
+        /** A proxy has responded, which does not pass health checks on. */
+        UNKNOWN,
+        NO_RESPONSE
+    }
+
+    private final CompletableFuture<Health> result = new CompletableFuture<>();
     private boolean serving;
 
     private ReadinessProbe() {}
+
+    static boolean isCheck(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().equals(CHECK.getFullMethodName());
+    }
 
     /** Probes a member. The result never fails. */
     static CompletableFuture<Boolean> isReady(Endpoint endpoint) {
@@ -43,16 +56,30 @@ final class ReadinessProbe extends ClientCall.Listener<Int32Value> {
             // Such a channel fails calls until its next attempt to connect, which may be two minutes away.
             channel.enterIdle();
         }
+        return ask(channel, TIMEOUT_NANOS).thenApply(health -> health == Health.READY);
+    }
+
+    /** Asks whether the client may move to a connection. A member that is full says no. */
+    static CompletableFuture<Health> ask(ManagedChannel channel, long timeoutNanos) {
         Metadata headers = new Metadata();
         headers.put(PROBE, "1");
+        return send(channel, timeoutNanos, headers);
+    }
+
+    /** Checks a connection that the client uses. A member responds to this before it does other work. */
+    static CompletableFuture<Health> check(ManagedChannel channel, long timeoutNanos) {
+        return send(channel, timeoutNanos, new Metadata());
+    }
+
+    private static CompletableFuture<Health> send(ManagedChannel channel, long timeoutNanos, Metadata headers) {
         ReadinessProbe probe = new ReadinessProbe();
         ClientCall<StringValue, Int32Value> call =
-                channel.newCall(CHECK, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+                channel.newCall(CHECK, CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
         call.start(probe, headers);
         call.request(2);
         call.sendMessage(StringValue.of("ready"));
         call.halfClose();
-        return probe.ready;
+        return probe.result;
     }
 
     @Override
@@ -62,6 +89,12 @@ final class ReadinessProbe extends ClientCall.Listener<Int32Value> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        ready.complete(serving);
+        if (status.isOk()) {
+            result.complete(serving ? Health.READY : Health.NOT_READY);
+        } else if (!Connection.isFromMember(trailers)) {
+            result.complete(Health.NO_RESPONSE);
+        } else {
+            result.complete(status.getCode() == Status.Code.UNIMPLEMENTED ? Health.UNKNOWN : Health.NOT_READY);
+        }
     }
 }

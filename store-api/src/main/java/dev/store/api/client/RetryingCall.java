@@ -8,7 +8,6 @@ import dev.store.api.v1.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -32,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements OperationSequencer.Waiter, Runnable {
     /**
-     * The token of a write's attempts. Members do not recognize an operation id under a token with other roles, so a write that may
-     * have been applied keeps its token until a member rejects it.
+     * The token of a write's attempts. Members keep the result of an operation id for the principal that has sent it, such as a user
+     * or a service token. They recognize the id under a renewed credential of that principal, but another one may apply the write
+     * again. So a write that may have been applied never changes its identity.
      */
     static final CallOptions.Key<AtomicReference<@Nullable String>> TOKEN = CallOptions.Key.create("store.token");
 
@@ -60,6 +60,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     private int unreachable;
     private boolean maybeApplied;
     private CallOptions options = CallOptions.DEFAULT;
+    private String identity = "";
     private @Nullable StoreException lastMemberError;
 
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -161,19 +162,24 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
             return;
         }
         Endpoint endpoint = pinned != null ? pinned : next != null ? next : first();
-        ManagedChannel channel = endpoint.channel();
-        if (operation != null && !maybeApplied) {
-            options = CallOptions.DEFAULT.withOption(TOKEN, new AtomicReference<@Nullable String>());
+        Connection channel = endpoint.channel();
+        if (operation != null && !keepsIdentity(channel)) {
+            end();
+            fail(unknown(new StoreException(
+                    ErrorCode.UNAUTHENTICATED, "client certificate: replaced with one of another identity")));
+            return;
         }
         ClientCall<Q, R> call =
                 channel.newCall(method, options.withDeadlineAfter(attemptNanos(remaining), TimeUnit.NANOSECONDS));
         attempts++;
         current = call;
         try {
-            call.start(new Attempt(call, endpoint, channel), headers());
+            Attempt listener = new Attempt(call, endpoint, channel);
+            call.start(listener, headers());
             call.request(2);
             call.sendMessage(request(operation));
             call.halfClose();
+            listener.watch();
         } catch (IllegalStateException e) {
             if (!isCancelled()) {
                 throw e;
@@ -183,6 +189,16 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
         if (isCancelled()) {
             call.cancel("canceled by the caller", null);
         }
+    }
+
+    /** Whether a write may be sent on this connection. Until it may have been applied, it takes the newest credentials. */
+    private boolean keepsIdentity(Connection channel) {
+        String present = scope.context.endpoints().channels().identity(channel);
+        if (!maybeApplied) {
+            identity = present;
+            options = CallOptions.DEFAULT.withOption(TOKEN, new AtomicReference<@Nullable String>());
+        }
+        return identity.equals(present);
     }
 
     /** Only a write that can be retried safely may move the client to another member. */
@@ -200,16 +216,19 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
         return headers;
     }
 
-    /** The timeout of one attempt. It leaves time to try other members, in case this one hangs. */
+    /**
+     * The timeout of one attempt. It leaves time to try the other endpoints. If there are none, a slow call gets all the time, and only
+     * the {@link Watchdog} ends the attempt early.
+     */
     private long attemptNanos(long remaining) {
-        int members = Math.min(3, scope.context.endpoints().size());
+        int members = Math.min(Endpoints.PATHS, scope.context.endpoints().size());
         if (pinned != null || members == 1 || !retry.splitsTime()) {
             return remaining;
         }
         return Math.min(remaining, Math.max(SHORTEST_ATTEMPT_NANOS, scope.settings.timeoutNanos() / members));
     }
 
-    private void failed(StoreException error, Endpoint endpoint) {
+    private void failed(StoreException error, Endpoint endpoint, boolean retired) {
         ErrorCode code = error.code();
         if (scope.context.closed() && (code == ErrorCode.CONNECTION_LOST || code == ErrorCode.UNREACHABLE)) {
             end();
@@ -227,6 +246,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
             unreachable++;
             again &= !(scope.context.failFast()
                     && unreachable == attempts
+                    && !retired
                     && attempts >= scope.context.endpoints().size());
         }
         if (code != ErrorCode.DEADLINE_EXCEEDED) {
@@ -400,13 +420,31 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
     private final class Attempt extends ClientCall.Listener<R> {
         private final ClientCall<Q, R> call;
         private final Endpoint endpoint;
-        private final ManagedChannel channel;
+        private final Connection channel;
+        private volatile Watchdog.@Nullable Wait wait;
+        private volatile boolean closed;
         private @Nullable R response;
 
-        Attempt(ClientCall<Q, R> call, Endpoint endpoint, ManagedChannel channel) {
+        Attempt(ClientCall<Q, R> call, Endpoint endpoint, Connection channel) {
             this.call = call;
             this.endpoint = endpoint;
             this.channel = channel;
+        }
+
+        /** Starts after the request was sent, because the watchdog may cancel the call. */
+        void watch() {
+            if (pinned == null) {
+                wait = channel.watchdog()
+                        .watch(scope.settings.timeoutNanos() / Endpoints.PATHS, retry.splitsTime() ? call : null);
+                endWaitIfClosed();
+            }
+        }
+
+        private void endWaitIfClosed() {
+            Watchdog.Wait started = wait;
+            if (closed && started != null) {
+                started.end();
+            }
         }
 
         @Override
@@ -416,6 +454,8 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            closed = true;
+            endWaitIfClosed();
             R message = response;
             if (status.isOk() && message != null) {
                 onResponse(message);
@@ -425,7 +465,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
                     ? new StoreException(ErrorCode.INTERNAL, "response: none (expected: one message)")
                     : StatusTranslator.of(
                             status, trailers, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), endpoint);
-            if (!isCancelled()) {
+            if (!isCancelled() && !channel.isRetired() && !AuthInterceptor.isReplaced(error)) {
                 // Only here: a cancellation by the caller says nothing about the member's health.
                 if (error.code() == ErrorCode.UNREACHABLE && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
                     endpoint.timedOutConnecting(channel);
@@ -433,7 +473,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
                     endpoint.failed(error.code(), channel);
                 }
             }
-            failed(error, endpoint);
+            failed(error, endpoint, channel.isRetired());
         }
 
         private void onResponse(R message) {

@@ -7,8 +7,6 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import java.nio.file.Path;
 import java.util.Map;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS and authentication settings of a {@link StoreClientBuilder}. */
@@ -95,6 +93,7 @@ final class SecuritySettings {
     ChannelFactory channels(long pingSeconds) {
         return new ChannelFactory(
                 credentials(),
+                tls ? TlsFiles.read(caFile, certificate, key) : null,
                 pingSeconds,
                 ColdStart.OF_PROCESS,
                 serverName,
@@ -109,20 +108,7 @@ final class SecuritySettings {
             }
             return given;
         }
-        if (!tls) {
-            return InsecureChannelCredentials.create();
-        }
-        TlsFiles files = TlsFiles.read(caFile, certificate, key);
-        TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
-        TrustManager[] trust = files.trustManagers();
-        if (trust != null) {
-            credentials.trustManager(trust);
-        }
-        KeyManager[] keys = files.keyManagers();
-        if (keys != null) {
-            credentials.keyManager(keys);
-        }
-        return credentials.build();
+        return tls ? TlsChannelCredentials.create() : InsecureChannelCredentials.create();
     }
 
     /** Passes the new client's connections to the password login, if there is one. */

@@ -60,7 +60,7 @@ final class StatusTranslator {
                 endpoint.address()
                         + (status.getCode() == Status.Code.DEADLINE_EXCEEDED
                                 ? timeoutMessage(error.getMessage(), remote != null)
-                                : ": " + said(error, status.getCause())),
+                                : ": " + said(error, status.getCause()) + endpoint.certificateHint()),
                 error.details(),
                 status.getCause());
     }

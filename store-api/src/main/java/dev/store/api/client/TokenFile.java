@@ -5,7 +5,10 @@ import dev.store.api.text.TokenText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A token source that reloads a file, so that the token can be rotated. If the file is unreadable, the last token is
@@ -57,6 +60,32 @@ final class TokenFile implements TokenSource {
     public boolean canReplace(String refused) {
         reload();
         return !token.equals(refused);
+    }
+
+    /** A service token does not show its principal. A renewed JWT differs from its predecessor only in its times and ids. */
+    @Override
+    public boolean keepsIdentity(String earlier, @Nullable String later) {
+        return later != null && lastingClaims(earlier).equals(lastingClaims(later));
+    }
+
+    private static String lastingClaims(String token) {
+        String[] parts = token.split("\\.", -1);
+        try {
+            String claims = parts.length == 3
+                    ? new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.ISO_8859_1)
+                    : "";
+            return claims.contains("\"sub\"")
+                    ? Jwt.CHANGING_CLAIMS.matcher(claims).replaceAll("")
+                    : token;
+        } catch (IllegalArgumentException e) {
+            return token; // Not a JWT.
+        }
+    }
+
+    /** Loaded only when a write is repeated. */
+    private static final class Jwt {
+        static final Pattern CHANGING_CLAIMS = Pattern.compile(
+                "\"(exp|iat|nbf|jti|uti|auth_time|at_hash|nonce|warnafter)\"\\s*:\\s*(\"[^\"\\\\]*\"|[0-9.]+)");
     }
 
     private String read() {

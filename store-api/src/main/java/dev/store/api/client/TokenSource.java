@@ -1,6 +1,7 @@
 package dev.store.api.client;
 
 import dev.store.api.error.StoreException;
+import org.jspecify.annotations.Nullable;
 
 /** The source of the bearer token that authenticates calls. Thread-safe. */
 interface TokenSource {
@@ -16,6 +17,15 @@ interface TokenSource {
 
     /** Whether a different token is available, or can be obtained, after a member has rejected this one. */
     boolean canReplace(String refused);
+
+    /**
+     * Whether a later token certainly belongs to the same principal as an earlier one.
+     *
+     * @param later null if it is still being obtained
+     */
+    default boolean keepsIdentity(String earlier, @Nullable String later) {
+        return earlier.equals(later);
+    }
 
     /** Returns a source of one fixed token. */
     static TokenSource fixed(String token) {

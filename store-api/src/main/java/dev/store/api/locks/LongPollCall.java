@@ -7,6 +7,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * A long-polling call for a lock, barrier or latch. It has no gRPC deadline, because the request carries the wait time.
  * If the member fails, or does not respond after the wait time, the call is retried on another member, which finds the
  * existing queue entry. Cancelling the call leaves it unknown whether that entry still exists.
+ *
+ * <p>A member withdraws the entry of a cancelled call, unless a newer call has taken it over. So when the connection is retired, the old
+ * attempt stays open for a while beside the new one, and the caller keeps its place in the queue.
  */
 final class LongPollCall<Q, R> extends CompletableFuture<R> {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(25), Duration.ofSeconds(1));
@@ -22,6 +27,9 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
     /** How long after the wait time a member's response may arrive before the member counts as unresponsive. */
     private static final Duration RESPONSE_GRACE = Duration.ofMillis(1500);
+
+    /** A member proposes a write within this time or not at all. */
+    private static final Duration TAKEOVER = Duration.ofSeconds(10);
 
     private final Calls calls;
     private final MethodDescriptor<Q, R> method;
@@ -38,6 +46,14 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
 
     @GuardedBy("this")
     private int attempts;
+
+    /** The attempts on retired connections that are still open. */
+    @GuardedBy("this")
+    private final List<Attempt> replaced = new ArrayList<>();
+
+    /** How many requests an unresponsive member may still execute. Each would take the entry from the newer attempt. */
+    @GuardedBy("this")
+    private int strays;
 
     /**
      * Prepares the call.
@@ -113,13 +129,31 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         attempt.stream = opened;
         opened.send(request.apply(leftNanos() / 1_000_000L));
         opened.halfClose();
-        if (!isCurrent(attempt)) {
+        if (!isWanted(attempt)) {
             opened.cancel();
         }
     }
 
-    private synchronized boolean isCurrent(Attempt attempt) {
-        return current == attempt;
+    private synchronized boolean isWanted(Attempt attempt) {
+        return current == attempt || replaced.contains(attempt);
+    }
+
+    private void replace(Attempt old, boolean unresponsive) {
+        synchronized (this) {
+            if (current != old) {
+                return;
+            }
+            current = null;
+            replaced.add(old);
+            strays += unresponsive ? 1 : 0;
+        }
+        attempt();
+        var unused = calls.after(TAKEOVER, () -> {
+            synchronized (this) {
+                replaced.remove(old);
+            }
+            old.cancel();
+        });
     }
 
     /** Clears and returns the attempt in flight; null if there is none. */
@@ -130,13 +164,17 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     }
 
     private void end() {
+        List<Attempt> open;
         synchronized (this) {
             cancelTimeout.run();
+            open = new ArrayList<>(replaced);
+            replaced.clear();
+            if (current != null) {
+                open.add(current);
+                current = null;
+            }
         }
-        Attempt open = takeCurrent();
-        if (open != null) {
-            open.cancel();
-        }
+        open.forEach(Attempt::cancel);
     }
 
     private final class Attempt implements Calls.StreamListener<R> {
@@ -163,6 +201,11 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         }
 
         @Override
+        public void onRetired(boolean unresponsive) {
+            replace(this, unresponsive);
+        }
+
+        @Override
         public void onEnd(@Nullable StoreException error) {
             synchronized (LongPollCall.this) {
                 if (current != this) {
@@ -186,7 +229,11 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     }
 
     private boolean again(StoreException error) {
-        return error.code().retryable() && inTime() && !isDone() && !calls.closed();
+        return (error.code().retryable() || isDisplaced(error)) && inTime() && !isDone() && !calls.closed();
+    }
+
+    private synchronized boolean isDisplaced(StoreException error) {
+        return error.code() == ErrorCode.LOCK_LOST && strays-- > 0;
     }
 
     private boolean inTime() {

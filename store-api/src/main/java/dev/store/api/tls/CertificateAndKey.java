@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -51,6 +52,14 @@ record CertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
                     certificate + ": not valid before " + from + ", and the clock of this machine says " + now);
         }
         return this;
+    }
+
+    /** All names from which a member derives the caller's identity. */
+    String identity() {
+        X509Certificate own = chain.get(0);
+        byte[] alternatives = own.getExtensionValue("2.5.29.17");
+        return own.getIssuerX500Principal() + "\n" + own.getSubjectX500Principal() + "\n"
+                + (alternatives == null ? "" : HexFormat.of().formatHex(alternatives));
     }
 
     /** Omits the key. */

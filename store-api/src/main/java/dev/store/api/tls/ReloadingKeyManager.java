@@ -6,6 +6,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class ReloadingKeyManager extends X509ExtendedKeyManager {
     private static final int VERSIONS_KEPT = 4;
 
-    private final ReloadingValue<CertificateAndKey> files;
+    private final Supplier<CertificateAndKey> files;
     private final Map<String, CertificateAndKey> versions = new LinkedHashMap<>();
     private long made;
     private @Nullable CertificateAndKey newest;
     private String name = "";
 
-    ReloadingKeyManager(ReloadingValue<CertificateAndKey> files) {
+    ReloadingKeyManager(Supplier<CertificateAndKey> files) {
         this.files = files;
     }
 

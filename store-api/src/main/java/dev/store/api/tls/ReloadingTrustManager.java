@@ -24,6 +24,11 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
         this.files = new ReloadingValue<>(List.of(authorities), () -> read(authorities));
     }
 
+    /** The trust manager for the CAs that are now in the file. */
+    X509ExtendedTrustManager current() {
+        return files.get();
+    }
+
     private static X509ExtendedTrustManager read(Path authorities) {
         List<X509Certificate> trusted = PemFile.read(authorities).certificates();
         try {

@@ -4,6 +4,7 @@ import dev.store.api.files.InputFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
  *
  * @param <T> the type of the value
  */
-final class ReloadingValue<T> {
+final class ReloadingValue<T> implements Supplier<T> {
     private final List<Path> files;
     private final Supplier<T> reader;
 
@@ -37,7 +38,8 @@ final class ReloadingValue<T> {
         this.value = reader.get();
     }
 
-    synchronized T get() {
+    @Override
+    public synchronized T get() {
         List<Object> present = stamps();
         if (!readOnce && !present.equals(stamps)) {
             try {
@@ -52,11 +54,12 @@ final class ReloadingValue<T> {
     }
 
     private List<Object> stamps() {
-        List<Object> stamps = new ArrayList<>(2 * files.size());
+        List<Object> stamps = new ArrayList<>(files.size());
         for (Path file : files) {
             try {
-                stamps.add(Files.getLastModifiedTime(file));
-                stamps.add(Files.size(file));
+                // Kubernetes swaps a symbolic link, which changes the file's key.
+                BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+                stamps.add(List.of(found.lastModifiedTime(), found.size(), String.valueOf(found.fileKey())));
             } catch (IOException e) {
                 stamps.add(e.getClass());
             }

@@ -1,14 +1,20 @@
 package dev.store.api.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Internal;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +23,19 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class TlsFiles {
-    private final TrustManager @Nullable [] trust;
+    private final @Nullable X509ExtendedTrustManager trust;
     private final KeyManager @Nullable [] keys;
-    private final @Nullable ReloadingValue<CertificateAndKey> own;
+    private final @Nullable Supplier<CertificateAndKey> own;
+    private final String identity;
 
-    private TlsFiles(TrustManager @Nullable [] trust, @Nullable ReloadingValue<CertificateAndKey> own) {
+    @GuardedBy("this")
+    private @Nullable TlsFiles snapshot;
+
+    private TlsFiles(
+            @Nullable X509ExtendedTrustManager trust, @Nullable Supplier<CertificateAndKey> own, String identity) {
         this.trust = trust;
         this.own = own;
+        this.identity = identity;
         this.keys = own == null ? null : new KeyManager[] {new ReloadingKeyManager(own)};
     }
 
@@ -36,23 +48,57 @@ public final class TlsFiles {
      * @throws IllegalArgumentException if a file cannot be read, the certificate has expired, or the key does not match
      */
     public static TlsFiles read(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
-        TrustManager[] trust = authorities == null ? null : new TrustManager[] {new ReloadingTrustManager(authorities)};
+        X509ExtendedTrustManager trust = authorities == null ? null : new ReloadingTrustManager(authorities);
         if (certificate == null) {
             if (key != null) {
                 throw new IllegalArgumentException(key + ": a key alone (expected: its certificate too)");
             }
-            return new TlsFiles(trust, null);
+            return new TlsFiles(trust, null, "");
         }
         Path secret = key == null ? certificate : key;
-        ReloadingValue<CertificateAndKey> own =
-                new ReloadingValue<>(List.of(certificate, secret), () -> CertificateAndKey.read(certificate, secret));
-        var unused = own.get().checkTime(certificate);
-        return new TlsFiles(trust, own);
+        // A replacement that is not valid yet takes effect when it is.
+        Supplier<CertificateAndKey> reader =
+                () -> CertificateAndKey.read(certificate, secret).checkTime(certificate);
+        return new TlsFiles(trust, new ReloadingValue<>(List.of(certificate, secret), reader), "");
+    }
+
+    /** The current content of the files, which never changes. The result is the same object for as long as the content is. */
+    public synchronized TlsFiles snapshot() {
+        X509ExtendedTrustManager cas = trust instanceof ReloadingTrustManager file ? file.current() : trust;
+        CertificateAndKey pair = own == null ? null : own.get();
+        TlsFiles last = snapshot;
+        if (last == null || !last.holds(cas, pair)) {
+            last = pair == null ? new TlsFiles(cas, null, "") : new TlsFiles(cas, () -> pair, pair.identity());
+            snapshot = last;
+        }
+        return last;
+    }
+
+    private boolean holds(@Nullable X509ExtendedTrustManager cas, @Nullable CertificateAndKey pair) {
+        return issuers(trust).equals(issuers(cas)) && Objects.equals(own == null ? null : own.get(), pair);
+    }
+
+    private static Set<X509Certificate> issuers(@Nullable X509ExtendedTrustManager cas) {
+        return cas == null ? Set.of() : Set.copyOf(List.of(cas.getAcceptedIssuers()));
+    }
+
+    /** The names in the client certificate of a {@link #snapshot}, which a renewal keeps; empty if there is none. */
+    public String identity() {
+        return identity;
+    }
+
+    /** Says that the client certificate has expired, if it has. */
+    public Optional<String> expiredCertificate() {
+        return certificate()
+                .filter(leaf -> leaf.getNotAfter().toInstant().isBefore(Instant.now()))
+                .map(leaf -> "the client certificate "
+                        + leaf.getSubjectX500Principal().getName() + " expired at "
+                        + leaf.getNotAfter().toInstant() + " (expected: a renewed one in its file)");
     }
 
     /** The trust managers that verify the members' certificates; null for the JVM's default. */
     public TrustManager @Nullable [] trustManagers() {
-        return trust == null ? null : trust.clone();
+        return trust == null ? null : new TrustManager[] {trust};
     }
 
     /** The key managers that present the client certificate; null if there is none. */
@@ -69,7 +115,7 @@ public final class TlsFiles {
     public SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust, null);
+            context.init(keys, trustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has TLS", e);

@@ -27,8 +27,8 @@ class CallsTest {
     /** gRPC throws on such a write, which would close a subscription for good. */
     @Test
     void aWriteThatRacesWithTheCancellationIsDropped() {
-        ChannelFactory channels =
-                new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());
+        ChannelFactory channels = new ChannelFactory(
+                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder());
         ClientContext context = new ClientContext(new Endpoints(List.of("127.0.0.1:1"), channels, false), false, null);
         try (StoreClient client = new StoreClient(new CallScope(context, CallSettings.DEFAULT))) {
             Calls.Stream<WatchRequest> stream = client.calls().stream(WatchGrpc.getWatchMethod(), ignoring());
@@ -59,8 +59,8 @@ class CallsTest {
 
     @Test
     void aStreamThatTriesMembersInTurnAlsoReachesAFullOne() {
-        ChannelFactory channels =
-                new ChannelFactory(InsecureChannelCredentials.create(), 10, new ColdStart(), null, new Recorder());
+        ChannelFactory channels = new ChannelFactory(
+                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder());
         Endpoints endpoints = new Endpoints(List.of("127.0.0.1:1", "127.0.0.1:2"), channels, false);
         Endpoint full = endpoints.all().get(1);
         List<String> tried = new ArrayList<>();

@@ -36,6 +36,8 @@ final class FakeAuthenticator extends AccessGrpc.AccessImplBase implements Serve
     /** The names in the client certificates of the received calls. */
     final List<String> names = new CopyOnWriteArrayList<>();
 
+    final Set<String> refusedNames = ConcurrentHashMap.newKeySet();
+
     volatile long lifeMillis = 3_600_000;
     volatile boolean wantsTokens = true;
 
@@ -44,9 +46,11 @@ final class FakeAuthenticator extends AccessGrpc.AccessImplBase implements Serve
             ServerCall<Q, R> call, Metadata given, ServerCallHandler<Q, R> next) {
         String header = String.valueOf(given.get(AUTHORIZATION));
         headers.add(call.getMethodDescriptor().getBareMethodName() + " " + header);
-        names.addAll(names(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+        List<String> presented = names(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        names.addAll(presented);
         boolean login = call.getMethodDescriptor().getFullMethodName().endsWith("/Login");
-        if (wantsTokens && !login && !tokens.contains(header.replaceFirst("^Bearer ", ""))) {
+        if ((wantsTokens && !login && !tokens.contains(header.replaceFirst("^Bearer ", "")))
+                || presented.stream().anyMatch(refusedNames::contains)) {
             StatusRuntimeException refusal =
                     GrpcErrors.toGrpc(new StoreException(ErrorCode.UNAUTHENTICATED, "token: unknown"));
             call.close(refusal.getStatus(), refusal.getTrailers());

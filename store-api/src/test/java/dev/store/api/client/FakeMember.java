@@ -108,6 +108,10 @@ final class FakeMember implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
+    int port() {
+        return port;
+    }
+
     /** Injects a fault into the next call. */
     synchronized FakeMember next(Fault fault, ErrorCode code) {
         script.add(new Misbehaviour(fault, code));

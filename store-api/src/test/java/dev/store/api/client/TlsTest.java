@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.network.TcpProxy;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.TlsServerCredentials.ClientAuth;
 import io.netty.pkitesting.X509Bundle;
@@ -120,9 +121,31 @@ class TlsTest {
             certificates.key(second, "own");
             member.stop();
             member.startAgain();
-            assertThat(client.kv().put("k", "v").join().revision()).isPositive();
+            while (!authenticator.names.contains("CN=second")) {
+                assertThat(client.kv().put("k", "v").join().revision()).isPositive();
+            }
         }
         assertThat(authenticator.names).containsSubsequence("CN=first", "CN=second");
+    }
+
+    @Test
+    void aWorkingConnectionIsKeptWhileTheMembersRefuseTheNewFiles() throws Exception {
+        Path trusted = certificates.write("trusted.pem", Files.readString(certificates.ca));
+        try (FakeMember member = member("localhost", ClientAuth.NONE);
+                TcpProxy proxy = TcpProxy.to(member.port());
+                StoreClient client = to(member)
+                        .endpoints("localhost:" + proxy.port())
+                        .authorities(trusted)
+                        .build()) {
+            client.kv().get("k").join();
+            int before = proxy.accepted();
+
+            certificates.write("trusted.pem", Files.readString(new TestCa(directory, "other").ca));
+
+            while (proxy.accepted() < before + 2) {
+                assertThat(client.kv().get("k").join().utf8()).isEmpty();
+            }
+        }
     }
 
     @Test
