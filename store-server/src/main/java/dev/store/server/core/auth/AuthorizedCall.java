@@ -114,7 +114,8 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
     private Caller authenticated(ServerCall<Q, A> call) {
         CallerResolver.Authenticated found =
                 permission.isLogin() ? callers.withoutCredential(call, headers) : callers.of(authorizer, call, headers);
-        callerState = new CallerState(found.caller(), new Reauthorizer(authorizer, found));
+        callerState =
+                new CallerState(found.caller(), new Reauthorizer(authorizer, found, Authorizer.token(headers) != null));
         AccessTable table = authorizer.table();
         if (table.mode() != AccessMode.ACCESS_MODE_OFF && !hasOneRequest() && !permission.isPublic()) {
             try {

@@ -6,6 +6,7 @@ import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.HeldGrant;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Reauthorizer {
     private final Authorizer authorizer;
     private final CallerResolver.Authenticated authenticated;
+    private final boolean hasToken;
 
     private volatile Permissions seen;
 
@@ -31,7 +33,8 @@ final class Reauthorizer {
         }
     }
 
-    Reauthorizer(Authorizer authorizer, CallerResolver.Authenticated authenticated) {
+    Reauthorizer(Authorizer authorizer, CallerResolver.Authenticated authenticated, boolean hasToken) {
+        this.hasToken = hasToken;
         this.authorizer = authorizer;
         this.authenticated = authenticated;
         this.seen = Permissions.of(authorizer.table(), authenticated.caller());
@@ -42,7 +45,10 @@ final class Reauthorizer {
         if (!authorizer.isValid(authenticated)) {
             throw new StoreException(
                     ErrorCode.UNAUTHENTICATED,
-                    "the token was revoked or has expired (expected: a valid token; log in again)");
+                    hasToken
+                            ? "the token was revoked or has expired (expected: a valid token; log in again)"
+                            : "the client certificate expired at " + Instant.ofEpochMilli(authenticated.expiresAtMs())
+                                    + " (expected: a new connection with a renewed certificate)");
         }
     }
 

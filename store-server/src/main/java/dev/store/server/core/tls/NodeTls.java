@@ -24,10 +24,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -256,6 +258,15 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     /** Whether the other end of a session presented the certificate of a member. */
     public boolean isMember(SSLSession session) {
         return isMember(TlsConnections.chain(session));
+    }
+
+    /** The time until the certificate of a client expires; empty for a member, and for a client without one. */
+    Optional<Duration> timeLeftOfClient(SSLSession session) {
+        List<X509Certificate> chain = TlsConnections.chain(session);
+        return chain.isEmpty() || isMember(chain)
+                ? Optional.empty()
+                : Optional.of(Duration.between(
+                        clock.instant(), chain.get(0).getNotAfter().toInstant()));
     }
 
     private boolean isMember(List<X509Certificate> chain) {

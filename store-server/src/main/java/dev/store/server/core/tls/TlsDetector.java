@@ -8,6 +8,7 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TlsDetector extends OptionalSslHandler {
     private final PortContexts contexts;
-    private final MemberTls connections;
+    private final NodeTls connections;
     private final Executor handshakes;
 
     /**
@@ -24,7 +25,7 @@ final class TlsDetector extends OptionalSslHandler {
      *
      * @param handshakes runs the CPU-intensive steps of the handshake
      */
-    TlsDetector(PortContexts contexts, MemberTls connections, Executor handshakes) {
+    TlsDetector(PortContexts contexts, NodeTls connections, Executor handshakes) {
         super(contexts.jdk());
         this.contexts = contexts;
         this.connections = connections;
@@ -35,14 +36,17 @@ final class TlsDetector extends OptionalSslHandler {
     protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext jdk) {
         Channel channel = context.channel();
         SslHandler handler = contexts.newHandler(channel, handshakes);
-        MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), () -> {
+        Runnable close = () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
             var unused = first == null ? channel.close() : first.close();
-        });
+        };
+        MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), close);
         handler.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
-                connection.established(handler.engine().getSession());
+                SSLSession session = handler.engine().getSession();
+                connection.established(session);
+                connections.timeLeftOfClient(session).ifPresent(left -> ExpiryNotice.schedule(channel, left, close));
             } else {
                 connection.refused(done.cause());
             }
