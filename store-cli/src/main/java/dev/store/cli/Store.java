@@ -21,6 +21,8 @@ public final class Store {
 
     /** Runs one command and exits the process with its exit code. */
     public static void main(String[] args) {
+        // The JVM would use a host's old addresses for 30 s.
+        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
         Map<String, String> environment = System.getenv();
         Context context = new Context(
                 environment,

@@ -16,6 +16,8 @@ public final class SyncMain {
 
     /** Runs until the process is stopped. The arguments may start with the command's name. */
     public static void main(String[] arguments) {
+        // The JVM would use a host's old addresses for 30 s.
+        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
         int skipped = arguments.length >= 2 && List.of(arguments).subList(0, 2).equals(COMMAND) ? 2 : 0;
         SyncOptions options = new SyncOptions();
         // An argument such as `--token @FILE` is not a file of arguments.

@@ -26,6 +26,13 @@ public final class BlockingClient implements AutoCloseable {
     private final long timeoutMillis;
     private int current;
     private int skipped;
+
+    /** The failed attempts so far. They rotate the addresses of a host, because the first may belong to a member that hangs. */
+    private int failedAttempts;
+
+    /** The credentials of the connection. All attempts of a call that may have been applied use the same ones. */
+    private Credentials presented = Credentials.PLAIN;
+
     private @Nullable TlsDialer tls;
     private @Nullable Http2Connection connection;
 
@@ -92,14 +99,8 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
-        TlsFiles files = credentials.tls();
-        if (files != null && tls == null) {
-            // Initialize TLS before the deadline starts. On a busy machine this takes a new JVM seconds, which must not
-            // count as a member's timeout.
-            tls = new TlsDialer(files);
-        }
-        // Nor must the renewal of a login.
-        var unused = credentials.tokenFor(method.path());
+        // Before the deadline starts: on a busy machine, a new JVM needs seconds to initialize TLS or to renew a login.
+        var unused = renewCredentials(method);
         Deadline deadline = new Deadline(timeoutMillis);
         FailedAttempts failures = new FailedAttempts(method.effect(), endpoints.size(), timeoutMillis);
         long pause = INITIAL_BACKOFF_MILLIS;
@@ -116,6 +117,10 @@ public final class BlockingClient implements AutoCloseable {
                 return attempts.once(share, method.effect() == Method.Effect.WRITE ? left : share);
             } catch (StoreException e) {
                 disconnect();
+                failedAttempts++;
+                if (e.code() == ErrorCode.UNAUTHENTICATED && !failures.mayHaveApplied() && renewCredentials(method)) {
+                    continue;
+                }
                 if (e.code() != ErrorCode.UNREACHABLE) {
                     slowestRefusal = Math.max(slowestRefusal, left - deadline.leftMillis());
                 }
@@ -132,6 +137,21 @@ public final class BlockingClient implements AutoCloseable {
                 pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS);
             }
         }
+    }
+
+    /** Takes over a replaced token or replaced TLS files, and returns whether there were any. */
+    private boolean renewCredentials(Method<?, ?> method) {
+        Credentials now = credentials.current(method.path());
+        boolean replaced = !now.sameAs(presented);
+        TlsFiles files = now.tls();
+        if (files != null && files != presented.tls()) {
+            tls = new TlsDialer(files);
+        }
+        presented = now;
+        if (replaced) {
+            disconnect();
+        }
+        return replaced;
     }
 
     /** One call, which can be attempted on one member after another. */
@@ -173,7 +193,7 @@ public final class BlockingClient implements AutoCloseable {
             return open;
         }
         disconnect();
-        open = Http2Connection.open(endpoint(), credentials, tls, millis);
+        open = Http2Connection.open(endpoint(), presented, tls, millis, failedAttempts / endpoints.size());
         connection = open;
         return open;
     }

@@ -1,6 +1,7 @@
 package dev.store.cli.call;
 
 import dev.store.api.tls.TlsFiles;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +26,21 @@ public record Credentials(
         this(tls, serverName, token, null);
     }
 
-    /** Returns the token to send with a call of the method that has this path. */
+    /** Returns the credentials that a call of the method with this path uses now. They no longer change. */
+    Credentials current(String path) {
+        String now = renewedToken == null || AccessMethods.isLogin(path) ? token : renewedToken.get();
+        return new Credentials(tls == null ? null : tls.snapshot(), serverName, now);
+    }
+
+    /** Returns the token of {@link #current} credentials to send with a call of the method that has this path. */
     @Nullable
     String tokenFor(String path) {
-        if (AccessMethods.isLogin(path)) {
-            return null;
-        }
-        return renewedToken == null ? token : renewedToken.get();
+        return AccessMethods.isLogin(path) ? null : token;
+    }
+
+    /** Whether {@link #current} credentials can share a connection with others. */
+    boolean sameAs(Credentials other) {
+        return tls == other.tls && Objects.equals(token, other.token);
     }
 
     /** Returns the name to expect in this member's certificate. */

@@ -61,6 +61,10 @@ final class FailedAttempts {
         return leftMillis > Math.max(Math.min(RESERVE_MILLIS, timeoutMillis / 2), 2 * slowestAttemptMillis);
     }
 
+    boolean mayHaveApplied() {
+        return unknown != null;
+    }
+
     private String joinedReasons() {
         return String.join("; ", reasons);
     }
@@ -72,6 +76,10 @@ final class FailedAttempts {
 
     /** Returns the error to report for a failure that is not retried. */
     StoreException terminalError(StoreException e) {
+        if (unknown != null && (e.code() == ErrorCode.UNAUTHENTICATED || e.code() == ErrorCode.PERMISSION_DENIED)) {
+            reasons.add(String.valueOf(e.getMessage()));
+            return outcomeUnknown(); // The refusal says nothing about the earlier attempt.
+        }
         // A response about the operation itself is definite, even if it is the stored result of an earlier attempt.
         return effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? outcomeUnknown() : e;
     }

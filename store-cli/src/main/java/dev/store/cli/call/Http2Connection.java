@@ -68,13 +68,17 @@ final class Http2Connection implements Closeable {
         this.frames = new Http2FrameHandler(writer);
     }
 
-    /** Connects within the timeout, or fails with {@link ErrorCode#UNREACHABLE}. */
+    /**
+     * Connects within the timeout, or fails with {@link ErrorCode#UNREACHABLE}.
+     *
+     * @param firstAddress the position of the host's address to begin with
+     */
     static Http2Connection open(
-            Endpoint endpoint, Credentials credentials, @Nullable TlsDialer tls, long timeoutMillis) {
+            Endpoint endpoint, Credentials credentials, @Nullable TlsDialer tls, long timeoutMillis, int firstAddress) {
         long startNanos = System.nanoTime();
         Socket socket;
         try {
-            socket = DIALER.connect(endpoint, Math.min(timeoutMillis, CONNECT_MILLIS_MAX));
+            socket = DIALER.connect(endpoint, Math.min(timeoutMillis, CONNECT_MILLIS_MAX), firstAddress);
             if (tls != null) {
                 long left = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
                 socket = tls.handshake(socket, credentials.serverNameOf(endpoint), left);

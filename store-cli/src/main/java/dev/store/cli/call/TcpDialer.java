@@ -27,8 +27,8 @@ final class TcpDialer {
         this.resolver = resolver;
     }
 
-    /** Connects within the timeout, or throws the error of the last address tried. */
-    Socket connect(Endpoint endpoint, long timeoutMillis) throws IOException {
+    /** Connects within the timeout, or throws the error of the last address tried. It begins with the address at {@code first}. */
+    Socket connect(Endpoint endpoint, long timeoutMillis, int first) throws IOException {
         Deadline deadline = new Deadline(timeoutMillis);
         InetAddress[] addresses = lookUp(endpoint.host(), timeoutMillis);
         IOException last = new SocketTimeoutException();
@@ -39,7 +39,8 @@ final class TcpDialer {
                 socket.setTcpNoDelay(true);
                 // Divide the remaining time, so that one unresponsive address cannot use all of it.
                 long share = Math.max(1, deadline.leftMillis() / (addresses.length - i));
-                socket.connect(new InetSocketAddress(addresses[i], endpoint.port()), (int) share);
+                socket.connect(
+                        new InetSocketAddress(addresses[(first + i) % addresses.length], endpoint.port()), (int) share);
                 return socket;
             } catch (IOException e) {
                 socket.close();

@@ -1,5 +1,6 @@
 package dev.store.cli.command;
 
+import dev.store.api.files.InputFiles;
 import dev.store.api.text.TokenText;
 import dev.store.api.tls.TlsFiles;
 import dev.store.cli.call.Credentials;
@@ -151,13 +152,18 @@ public final class ConnectionConfig {
                     .ifPresent(own ->
                             CertificateExpiryWarning.warn(own, security.get("STORE_CERT"), file, commandContext));
         }
-        return login == null
-                ? new Credentials(tls, anonymous.serverName(), token.isEmpty() ? null : resolveToken(token))
-                : new Credentials(
-                        tls,
-                        anonymous.serverName(),
-                        null,
-                        new LoginRenewal(login, Endpoint.parseList(endpoints), anonymous));
+        if (login != null) {
+            return new Credentials(
+                    tls,
+                    anonymous.serverName(),
+                    null,
+                    new LoginRenewal(login, Endpoint.parseList(endpoints), anonymous));
+        }
+        String first = token.isEmpty() ? null : resolveToken(token);
+        if (first != null && token.startsWith("@") && !InputFiles.isPipe(Path.of(token.substring(1)))) {
+            return new Credentials(tls, anonymous.serverName(), first, new ReloadedToken(token.substring(1), first));
+        }
+        return new Credentials(tls, anonymous.serverName(), first);
     }
 
     /** Returns the TLS settings without a token. */

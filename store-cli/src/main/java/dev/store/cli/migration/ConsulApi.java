@@ -39,6 +39,8 @@ final class ConsulApi {
     /** Only requests with the same factory share a connection. */
     private @Nullable SSLSocketFactory sockets;
 
+    private @Nullable TlsFiles socketFiles;
+
     /** Reads a response while its connection is open. */
     interface ResponseReader<T> {
         T read(HttpURLConnection response) throws IOException;
@@ -183,8 +185,11 @@ final class ConsulApi {
                 .toURL();
         HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
         if (tls != null && connection instanceof HttpsURLConnection secure) {
-            if (sockets == null) {
-                sockets = tls.context().getSocketFactory();
+            // A socket factory resumes its sessions, and those keep the old certificate.
+            TlsFiles now = tls.snapshot();
+            if (sockets == null || now != socketFiles) {
+                socketFiles = now;
+                sockets = now.context().getSocketFactory();
             }
             secure.setSSLSocketFactory(sockets);
             if (!current.tlsName().equals(current.address().host())) {

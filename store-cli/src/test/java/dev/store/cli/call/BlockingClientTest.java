@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -98,6 +99,42 @@ class BlockingClientTest {
             }
             assertThat(member.requests()).hasSize(100);
         }
+    }
+
+    @Test
+    void aCallThatIsRefusedUnderAReplacedTokenIsRepeated() throws IOException {
+        AtomicReference<String> token = new AtomicReference<>("old");
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> {
+                    if (token.getAndSet("new").equals("old")) {
+                        throw new StoreException(ErrorCode.UNAUTHENTICATED, "revoked");
+                    }
+                    return value(1);
+                }));
+                BlockingClient client = renewing(member, token)) {
+            client.unary(Methods.get(), GET);
+
+            assertThat(member.requests()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aWriteThatMayHaveBeenAppliedIsNotRepeatedUnderAnotherToken() throws IOException {
+        AtomicReference<String> token = new AtomicReference<>("old");
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getPutMethod(), q -> {
+                    boolean first = token.getAndSet("new").equals("old");
+                    throw new StoreException(first ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAUTHENTICATED, "scripted");
+                }));
+                BlockingClient client = renewing(member, token)) {
+            assertThatThrownBy(() -> client.unary(Methods.put(), PUT))
+                    .isInstanceOfSatisfying(
+                            StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
+            assertThat(member.requests()).hasSize(2);
+        }
+    }
+
+    private static BlockingClient renewing(ScriptedMember member, AtomicReference<String> token) {
+        return new BlockingClient(
+                Endpoint.parseList(member.endpoint()), new Credentials(null, null, null, token::get), 20_000);
     }
 
     @Test

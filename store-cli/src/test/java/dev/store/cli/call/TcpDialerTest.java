@@ -23,7 +23,7 @@ class TcpDialerTest {
             Endpoint endpoint = new Endpoint("store.example", server.getLocalPort());
 
             try (Socket socket =
-                    new TcpDialer(host -> new InetAddress[] {dead, alive}).connect(endpoint, TIMEOUT_MILLIS)) {
+                    new TcpDialer(host -> new InetAddress[] {dead, alive}).connect(endpoint, TIMEOUT_MILLIS, 0)) {
                 assertThat(socket.getInetAddress()).isEqualTo(alive);
             }
         }
@@ -41,7 +41,7 @@ class TcpDialerTest {
             return new InetAddress[0];
         });
 
-        assertThatThrownBy(() -> dialer.connect(new Endpoint("store.example", 1), 10))
+        assertThatThrownBy(() -> dialer.connect(new Endpoint("store.example", 1), 10, 0))
                 .isInstanceOf(SocketTimeoutException.class);
         never.countDown();
     }
@@ -54,7 +54,7 @@ class TcpDialerTest {
                 throw new IOException("looked up " + host);
             });
 
-            try (Socket socket = dialer.connect(endpoint, TIMEOUT_MILLIS)) {
+            try (Socket socket = dialer.connect(endpoint, TIMEOUT_MILLIS, 0)) {
                 assertThat(socket.isConnected()).isTrue();
             }
         }
