@@ -75,6 +75,23 @@ final class CallRouter {
         return new CallRouter(service, TrafficPolicy.getDefaultInstance());
     }
 
+    /**
+     * A router without the targets in some services. Their calls go to the other targets of the route, or else to all instances.
+     *
+     * @param current is returned if it has that policy already
+     */
+    CallRouter without(Set<String> services, CallRouter current) {
+        TrafficPolicy.Builder rest = policy.toBuilder();
+        for (TrafficRoute.Builder route : rest.getRoutesBuilderList()) {
+            List<TrafficTarget> kept = route.getTargetsList().stream()
+                    .filter(target -> !services.contains(target.getService()))
+                    .toList();
+            route.clearTargets().addAllTargets(kept);
+        }
+        TrafficPolicy reduced = rest.build();
+        return reduced.equals(current.policy) ? current : new CallRouter(all.service(), reduced);
+    }
+
     TrafficPolicy policy() {
         return policy;
     }

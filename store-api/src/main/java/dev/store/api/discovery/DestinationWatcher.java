@@ -3,12 +3,14 @@ package dev.store.api.discovery;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.re2j.PatternSyntaxException;
 import dev.store.api.client.Calls;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches a service, its traffic policy, and the services that the policy routes to. A new policy takes effect only
- * when all of those services have been loaded, so that no call fails during the switch.
+ * when all of those services have been loaded, so that no call fails during the switch. A target whose service the
+ * caller may not read gets no calls.
  */
 final class DestinationWatcher implements AutoCloseable {
-    /** How long the first calls wait for the services that the policy leads to. The caller may not be allowed to read one. */
-    private static final Duration TARGETS_TIMEOUT = Duration.ofSeconds(2);
+    /** How long a start from the cache waits for a policy or a target that the cache lacks. */
+    private static final Duration CACHE_TIMEOUT = Duration.ofSeconds(2);
 
     private final ServicesClient services;
     private final String service;
@@ -46,13 +49,16 @@ final class DestinationWatcher implements AutoCloseable {
     /** The last policy received. A network thread writes it, and a worker compiles it. */
     private volatile TrafficPolicy newest = TrafficPolicy.getDefaultInstance();
 
-    /** Whether the first policy or its absence is known, or the wait for it is over. */
+    /** Whether the first policy or its absence is known. */
     @GuardedBy("this")
     private boolean policyKnown;
 
-    /** Whether the first notification still waits for the services that the policy leads to. */
+    /** Whether the first notification still waits for the policy, or for the services that it leads to. */
     @GuardedBy("this")
-    private boolean awaitsTargets = true;
+    private boolean starting = true;
+
+    @GuardedBy("this")
+    private boolean cacheTimedOut;
 
     @GuardedBy("this")
     private boolean closed;
@@ -76,20 +82,16 @@ final class DestinationWatcher implements AutoCloseable {
             newest = policy;
             calls.workers().execute(() -> adoptNewestPolicy(false));
         });
-        var unused = policies.known().thenRun(() -> {
-            calls.workers().execute(() -> adoptNewestPolicy(true));
-            calls.after(TARGETS_TIMEOUT, () -> calls.workers().execute(this::stopAwaitingTargets));
-        });
-    }
-
-    private void stopAwaitingTargets() {
-        synchronized (this) {
-            if (!awaitsTargets) {
-                return;
+        var unused = policies.known().thenRun(() -> calls.workers().execute(() -> adoptNewestPolicy(true)));
+        calls.after(CACHE_TIMEOUT, () -> calls.workers().execute(() -> {
+            synchronized (this) {
+                cacheTimedOut = true;
+                if (!starting) {
+                    return;
+                }
             }
-            awaitsTargets = false;
-        }
-        settle();
+            adoptNewestPolicy(false);
+        }));
     }
 
     DestinationWatcher start() {
@@ -106,6 +108,7 @@ final class DestinationWatcher implements AutoCloseable {
         /** Completes once the watch has started. */
         private final CompletableFuture<ResumableServiceWatch> watch = new CompletableFuture<>();
 
+        private volatile boolean refused;
         private volatile @Nullable ServiceState state;
         private volatile ServicePolicy policy = ServicePolicy.getDefaultInstance();
 
@@ -124,6 +127,22 @@ final class DestinationWatcher implements AutoCloseable {
         public void onInterrupted(StoreException cause) {
             if (main) {
                 listener.interrupted(cause);
+            } else if (cause.code() == ErrorCode.PERMISSION_DENIED || cause.code() == ErrorCode.QUOTA_EXCEEDED) {
+                refuse();
+            }
+        }
+
+        @Override
+        public void onEnded(StoreException cause) {
+            if (!main) {
+                refuse();
+            }
+        }
+
+        private void refuse() {
+            if (!refused) {
+                refused = true;
+                settle();
             }
         }
     }
@@ -177,23 +196,32 @@ final class DestinationWatcher implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Activates the pending policy if all its target services have been loaded, and notifies the listener. */
+    /** Activates the pending policy if a member has responded for all its target services, and notifies the listener. */
     private void settle() {
         synchronized (this) {
-            if (closed || !policyKnown || state(service) == null) {
+            ServiceState own = state(service);
+            boolean outage = own != null && own.stale() && cacheTimedOut;
+            if (closed || own == null || (starting && !policyKnown && !outage)) {
                 return;
             }
-            if (names(pending).stream().allMatch(name -> state(name) != null)) {
-                active = pending;
-                awaitsTargets = false;
+            Set<String> missing = new HashSet<>(names(pending));
+            missing.removeIf(name -> state(name) != null);
+            if (outage || missing.stream().allMatch(this::isRefused)) {
+                active = missing.isEmpty() ? pending : pending.without(missing, active);
+                starting = false;
             }
-            if (awaitsTargets) {
+            if (starting) {
                 // The first calls would ignore the policy.
                 return;
             }
         }
         listener.changed();
         closeUnusedWatches();
+    }
+
+    private synchronized boolean isRefused(String name) {
+        WatchedService one = watched.get(name);
+        return one != null && one.refused;
     }
 
     /** Closes the watches of services that no route leads to anymore. */

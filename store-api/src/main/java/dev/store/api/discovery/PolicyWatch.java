@@ -25,7 +25,7 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
     private static final Duration UNTIL_UPGRADED = Duration.ofSeconds(30);
     /** For a caller that has never had the permission, and may not need it. The server logs and counts each denial. */
     private static final Backoff UNTIL_GRANTED = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(5));
-    /** How long calls wait for the policy before they proceed without it. */
+    /** How long calls wait for the policy before they proceed with the saved one. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Calls calls;
@@ -94,12 +94,14 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
     }
 
     PolicyWatch start() {
-        calls.after(TIMEOUT, () -> known.complete(null));
+        if (saved != null) {
+            calls.after(TIMEOUT, () -> known.complete(null));
+        }
         loop.start();
         return this;
     }
 
-    /** Completes when the policy or its absence is known, or when it cannot be loaded now. */
+    /** Completes when the policy or its absence is known, when the cluster refuses it, or when a saved one must do. */
     CompletableFuture<Void> known() {
         return known;
     }
@@ -177,7 +179,14 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
             unavailable = true;
             deliver(TrafficPolicy.getDefaultInstance());
         }
-        if (unavailable || saved != null) {
+        if (unavailable || saved != null || code == ErrorCode.QUOTA_EXCEEDED) {
+            known.complete(null);
+        }
+    }
+
+    @Override
+    public void onEnded(@Nullable StoreException cause) {
+        if (cause != null) {
             known.complete(null);
         }
     }

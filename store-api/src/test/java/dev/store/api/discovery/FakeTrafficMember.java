@@ -39,6 +39,8 @@ final class FakeTrafficMember implements AutoCloseable {
     private TrafficPolicy policy = TrafficPolicy.getDefaultInstance();
     private long revision = 5;
     private boolean denying;
+    private boolean holding;
+    private volatile String deniedService = "";
 
     /**
      * Starts the member.
@@ -82,6 +84,20 @@ final class FakeTrafficMember implements AutoCloseable {
         denying = true;
     }
 
+    void denyService(String service) {
+        deniedService = service;
+    }
+
+    /** Sends the first messages of policy watches, but not their end-of-snapshot markers, until {@link #release}. */
+    synchronized void holdPolicies() {
+        holding = true;
+    }
+
+    synchronized void release() {
+        holding = false;
+        followers.forEach(follower -> follower.onNext(state(true)));
+    }
+
     synchronized void publish(TrafficPolicy.Builder next) {
         policy = next.setService("payments").build();
         revision++;
@@ -110,7 +126,7 @@ final class FakeTrafficMember implements AutoCloseable {
                     return;
                 }
                 followers.add(out);
-                out.onNext(state(true));
+                out.onNext(state(!holding));
             }
         }
     }
@@ -118,6 +134,10 @@ final class FakeTrafficMember implements AutoCloseable {
     private final class Services extends DiscoveryGrpc.DiscoveryImplBase {
         @Override
         public void watchServices(WatchServicesRequest request, StreamObserver<WatchServicesResponse> out) {
+            if (request.getService().equals(deniedService)) {
+                out.onError(GrpcErrors.toGrpc(new StoreException(ErrorCode.PERMISSION_DENIED, "denied")));
+                return;
+            }
             out.onNext(WatchServicesResponse.newBuilder()
                     .setRevision(5)
                     .addAllInstances(instances.stream()

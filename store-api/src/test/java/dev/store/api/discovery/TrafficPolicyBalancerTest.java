@@ -23,6 +23,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests calls through a {@link ServiceBalancer} with a traffic policy. */
 @Timeout(60)
@@ -107,6 +109,35 @@ class TrafficPolicyBalancerTest {
             assertThat(versionCalled(payments, DescribedCall.of("GET", "/"))).isIn("1", "2");
         } finally {
             logger.setFilter(null);
+        }
+    }
+
+    @Test
+    void noPickIsMadeBeforeASlowPolicyHasArrived() {
+        member.holdPolicies();
+        member.publish(subsets().addRoutes(TrafficRoute.newBuilder().addTargets(target("v2", 100))));
+        ServiceBalancer payments = client.services().balancer("payments", BalancerOptions.DEFAULT);
+        balancers.add(payments);
+
+        assertThatThrownBy(payments::pick).hasMessageContaining("not loaded yet");
+
+        member.release();
+        payments.ready().join();
+        assertThat(payments.pick().instance().version()).isEqualTo("2");
+    }
+
+    @Test
+    void aTargetThatTheCallerMayNotReadLeavesItsCallsToTheOtherTargets() {
+        member.denyService("old-payments");
+
+        ServiceBalancer payments = follow(subsets()
+                .addRoutes(TrafficRoute.newBuilder()
+                        .addTargets(target("v2", 50))
+                        .addTargets(target("v1", 0))
+                        .addTargets(target("", 50).setService("old-payments"))));
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(payments.pick().instance().version()).isEqualTo("2");
         }
     }
 
@@ -221,7 +252,12 @@ class TrafficPolicyBalancerTest {
     }
 
     @Test
-    void instancesThatArriveWhileTheBalancerIsBeingCreatedAreUsed() {
+    void instancesThatArriveWhileTheBalancerIsBeingCreatedAreUsed(@TempDir Path cache) {
+        // Only a saved policy lets the balancer proceed while the policy's stream stalls.
+        try (ServiceBalancer earlier =
+                client.services().lastKnown(cache).balancer("payments", BalancerOptions.DEFAULT)) {
+            earlier.ready().join();
+        }
         // A balancer reads its clock when it takes in instances.
         CompletableFuture<Void> updating = new CompletableFuture<>();
         BalancerOptions options = new BalancerOptions(Balancing.ROUND_ROBIN, "", "", "", new Random(1), () -> {
@@ -247,7 +283,7 @@ class TrafficPolicyBalancerTest {
             try (ServiceWatch watch = slow.services().follow("old-payments", connected::complete)) {
                 connected.join();
             }
-            try (ServiceBalancer payments = slow.services().balancer("payments", options)) {
+            try (ServiceBalancer payments = slow.services().lastKnown(cache).balancer("payments", options)) {
                 assertThat(updating).isCompleted();
                 assertThat(payments.ready().join().instances()).hasSize(3);
             }
