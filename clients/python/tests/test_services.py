@@ -80,8 +80,8 @@ def test_subscriptions_resume_with_their_state(proxied, proxy, admin):
     register(admin.client, "c")
     proxy.heal()
     eventually(lambda: [instance.id for instance in instances.current] == ["b", "c"])
-    last = [request for name, request in proxy.requests if name == "Subscribe"][-1]
-    assert SubscribeRequest.FromString(last).commands[0].services.known
+    commands = [SubscribeRequest.FromString(sent).commands[0] for name, sent in proxy.requests if name == "Subscribe"]
+    assert [command for command in commands if command.HasField("services")][-1].services.known
 
 
 def test_subscriptions_share_a_stream_and_fail_separately(proxied, proxy, admin):

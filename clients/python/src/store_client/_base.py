@@ -125,12 +125,15 @@ class BaseInstances(BaseHandle):
 
     @property
     def current(self) -> tuple[Instance, ...]:
-        """The instances that may get traffic, sorted by node and id."""
+        """The instances that may get traffic, sorted by node and id. The traffic policy and zones do not affect it."""
         self._resource.check_process()
-        return self._resource.view[0]
+        return self._resource.view.usable
 
     def pick(self) -> Instance:
-        """Picks an instance at random, in proportion to its weight. Fails with INSTANCE_NOT_FOUND if there is none."""
+        """Picks a target of the traffic policy, and then one of its nearest instances, each at random by weight.
+
+        `port` is the one that the target names, if any. Fails with INSTANCE_NOT_FOUND if the target has no instance.
+        """
         return self._resource.pick()
 
 

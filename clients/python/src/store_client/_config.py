@@ -45,6 +45,7 @@ def to_version(entry: pb.ConfigEntry, *, cached: bool = False) -> ConfigVersion:
         cached=cached,
         content=entry.content.decode(),
         _json=entry.json or entry.json_documents,
+        _several=bool(entry.json_documents),
     )
 
 

@@ -127,9 +127,24 @@ class ConfigVersion:
     cached: bool
     content: str = field(repr=False)
     _json: bytes = field(repr=False)
+    _several: bool = field(default=False, repr=False)
 
     def data(self) -> Any:
-        """Returns the parsed content of a JSON, YAML, TOML, INI, properties or dotenv entry."""
+        """Returns the parsed content of a JSON, YAML, TOML, INI, properties or dotenv entry.
+
+        YAML with several documents gives a list of them.
+        """
+        parsed = self._parse()
+        # An older member also counts the empty document after a final "---".
+        filled = [document for document in parsed if document is not None] if self._several else []
+        return filled[0] if len(filled) == 1 else parsed
+
+    def documents(self) -> list[Any]:
+        """Returns the parsed documents that are not empty. Only YAML can have more than one."""
+        parsed = self._parse()
+        return [document for document in (parsed if self._several else [parsed]) if document is not None]
+
+    def _parse(self) -> Any:
         if not self._json:
             reason = "is deleted" if self.deleted else "has no structured type; read its content instead"
             raise ValueError(f"{self.group}/{self.name} {reason}")

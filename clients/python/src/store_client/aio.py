@@ -15,6 +15,7 @@ from ._instances import ServiceSubscriber
 from ._lease import LeaseKeeper
 from ._listener import listener
 from ._locks import LockHolder, Observer
+from ._picks import Caller
 from ._registration import Registrar, describe
 from ._session import Feed
 from ._settings import FilePath
@@ -239,9 +240,23 @@ class Client(_base.BaseClient):
         instance = describe(service, address, port, id, node, ttl, weight, version, zone, protocol, tags, metadata)
         return Opening(Registration(Registrar(self._session(), instance, required)))
 
-    def instances(self, service: str, *, cache: FilePath | None = None) -> Opening[Instances]:
-        """Follows the instances of a service. With a `cache` directory, it also starts during an outage."""
-        return Opening(Instances(ServiceSubscriber(self._session(), service, cache)))
+    def instances(
+        self,
+        service: str,
+        *,
+        cache: FilePath | None = None,
+        zone: str = "",
+        region: str = "",
+        instance: str = "",
+        labels: Mapping[str, str] | None = None,
+    ) -> Opening[Instances]:
+        """Follows a service's instances and traffic policy. With a `cache` directory, it starts during an outage.
+
+        Picks prefer the caller's `zone`, and then its `region`. A canary release of the policy selects the caller by
+        `instance`, which defaults to $HOSTNAME, and by `labels`.
+        """
+        caller = Caller(zone, region, instance, labels)
+        return Opening(Instances(ServiceSubscriber(self._session(), service, cache, caller)))
 
     def config(
         self,
