@@ -20,6 +20,7 @@ type Client struct {
 	namespace    string
 	timeout      time.Duration
 	serviceCache string
+	caller       callerSettings
 	log          *slog.Logger
 	links        *linkPool
 	operations   *sequencer
@@ -51,6 +52,7 @@ func New(options ...Option) (*Client, error) {
 		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log,
 		links: links, operations: newSequencer(), disconnected: make(chan struct{}),
 	}
+	c.caller = s.caller.withDefaults()
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if s.token.read != nil {
 		c.spawn(c.followToken)

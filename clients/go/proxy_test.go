@@ -150,7 +150,7 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 			message.ProtoReflect().SetUnknown(must(proto.Marshal(&pb.WhoAmIResponse{Principal: principal(ctx)})))
 		}
 		if older && method == "Subscribe" && !isResponse {
-			dropResolve(message)
+			dropNewFields(message)
 		}
 		if err := send(message); err != nil {
 			return err
@@ -158,12 +158,15 @@ func (p *proxy) copy(ctx context.Context, method string, isResponse bool, receiv
 	}
 }
 
-func dropResolve(message *emptypb.Empty) {
+func dropNewFields(message *emptypb.Empty) {
 	request := &pb.SubscribeRequest{}
 	must(0, proto.Unmarshal(message.ProtoReflect().GetUnknown(), request))
 	for _, command := range request.Commands {
 		if config := command.GetConfig(); config != nil {
 			config.Resolve = false
+		}
+		if traffic := command.GetTraffic(); traffic != nil {
+			traffic.DefaultRouteOnly = false
 		}
 	}
 	message.ProtoReflect().SetUnknown(must(proto.Marshal(request)))

@@ -3,24 +3,21 @@ package store
 import (
 	"cmp"
 	"context"
-	"sync/atomic"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
 
 	"google.golang.org/grpc/attributes"
-	"google.golang.org/grpc/balancer"
-	"google.golang.org/grpc/balancer/base"
 	"google.golang.org/grpc/resolver"
+	"google.golang.org/grpc/serviceconfig"
 )
 
-// gRPC's default balancer uses only one address, and none of its others takes weights from a resolver.
-const balancerName = "store_weighted"
-
-func init() {
-	balancer.Register(base.NewBalancerBuilder(balancerName, pickerBuilder{}, base.Config{}))
-}
-
-// Resolver returns a resolver for grpc.WithResolvers. A channel to "store:///NAME" spreads its calls by weight over the
-// instances of that service that may get traffic. It uses the port named "grpc", or else the default port;
-// "store:///NAME?port=admin" selects another one.
+// Resolver returns a resolver for grpc.WithResolvers. A channel to "store:///NAME" spreads its calls over the instances of
+// that service as [Service.Pick] does. It uses the port that the traffic policy names, or else the port named "grpc", or else
+// the default port; "store:///NAME?port=admin" selects another one. The parameters zone and region override [WithZone].
+//
+// The channel keeps the settings of grpc.WithDefaultServiceConfig, except for the load balancer.
 func (c *Client) Resolver() resolver.Builder { return resolverBuilder{c} }
 
 type resolverBuilder struct{ client *Client }
@@ -29,33 +26,71 @@ func (resolverBuilder) Scheme() string { return "store" }
 
 func (b resolverBuilder) Build(target resolver.Target, channel resolver.ClientConn, _ resolver.BuildOptions) (resolver.Resolver, error) {
 	query := target.URL.Query()
-	port := query.Get("port")
-	if query.Del("port"); target.URL.Host != "" || target.Endpoint() == "" || len(query) > 0 {
-		return nil, invalid("target", target.URL.String(), "store:///NAME or store:///NAME?port=NAME")
+	take := func(name string) string {
+		defer query.Del(name)
+		return query.Get(name)
+	}
+	port, from := take("port"), locality{cmp.Or(take("zone"), b.client.caller.zone), cmp.Or(take("region"), b.client.caller.region)}
+	if target.URL.Host != "" || target.Endpoint() == "" || len(query) > 0 {
+		return nil, invalid("target", target.URL.String(), "store:///NAME, with the optional parameters port, zone and region")
+	}
+	config, ok := defaultServiceConfig(channel)
+	if !ok {
+		b.client.log.Warn("store: cannot read the channel's default service config with this version of gRPC; to keep it, name the load balancer " +
+			balancerName + " in it, and add grpc.WithDisableServiceConfig")
 	}
 	ctx, cancel := context.WithCancel(b.client.ctx)
-	r := &serviceResolver{channel: channel, service: target.Endpoint(), port: port, cancel: cancel}
+	r := &serviceResolver{
+		channel: channel, service: target.Endpoint(), port: port, from: from, cancel: cancel,
+		config: channel.ParseServiceConfig(withBalancer(config)),
+	}
 	if !b.client.spawn(func() { r.run(ctx, b.client) }) {
 		return nil, closedError("client")
 	}
 	return r, nil
 }
 
+// defaultServiceConfig returns the argument of grpc.WithDefaultServiceConfig. A resolver can select a balancer only by
+// replacing that config, and gRPC has no API that reads it. The tests cover the oldest and the newest gRPC.
+func defaultServiceConfig(channel resolver.ClientConn) (config string, ok bool) {
+	value := reflect.ValueOf(channel)
+	for _, field := range []string{"cc", "dopts", "defaultServiceConfigRawJSON"} {
+		if value = reflect.Indirect(value); value.Kind() != reflect.Struct {
+			return "", false
+		}
+		value = value.FieldByName(field)
+	}
+	if !value.IsValid() || value.Type() != reflect.TypeFor[*string]() {
+		return "", false
+	}
+	if value.IsNil() {
+		return "", true
+	}
+	return value.Elem().String(), true
+}
+
+// withBalancer replaces the load balancer of a service config, which may be empty.
+func withBalancer(config string) string {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(config), &fields) // gRPC has validated it.
+	kept := map[string]json.RawMessage{"loadBalancingConfig": json.RawMessage(`[{"` + balancerName + `": {}}]`)}
+	for name, value := range fields {
+		if !strings.HasPrefix(strings.ToLower(name), "loadbalancing") {
+			kept[name] = value
+		}
+	}
+	merged, _ := json.Marshal(kept)
+	return string(merged)
+}
+
 // serviceResolver passes the instances of a service to one gRPC channel.
 type serviceResolver struct {
 	channel       resolver.ClientConn
 	service, port string
+	from          locality
+	config        *serviceconfig.ParseResult
 	cancel        context.CancelFunc
-
-	// The weights by address. The base balancer keeps an address's first attributes, so those point here instead of
-	// holding a weight. A new weight then applies without a new connection.
-	weights addressWeights
 }
-
-type (
-	addressWeights = atomic.Pointer[map[string]int]
-	weightsKey     struct{}
-)
 
 func (r *serviceResolver) ResolveNow(resolver.ResolveNowOptions) {}
 
@@ -72,64 +107,48 @@ func (r *serviceResolver) run(ctx context.Context, c *Client) {
 }
 
 func (r *serviceResolver) follow(ctx context.Context, c *Client) error {
-	service, err := c.SubscribeService(ctx, r.service)
+	service, err := c.subscribeService(ctx, r.service, r.from)
 	if err != nil {
 		return err
 	}
 	defer service.Close()
 	for {
-		instances, err := service.Next(ctx)
-		if err != nil {
+		if _, err := receive(ctx, service.stream, service.changed); err != nil {
 			return err
 		}
-		r.update(instances)
+		r.update(service.view.Load())
 	}
 }
 
-func (r *serviceResolver) update(instances []Instance) {
-	weights := map[string]int{}
-	for _, instance := range instances {
-		if r.port == "" {
-			instance.Port = cmp.Or(instance.NamedPorts["grpc"], instance.Port)
-		} else {
-			instance.Port = instance.NamedPorts[r.port]
+func (r *serviceResolver) update(view *serviceView) {
+	groups := mapSlice(view.targets.items, r.group)
+	state := resolver.State{ServiceConfig: r.config, Attributes: attributes.New(groupsKey{}, &groups)}
+	listed := map[string]bool{}
+	for _, group := range groups {
+		for address := range group.weights {
+			if !listed[address] {
+				listed[address] = true
+				state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
+			}
 		}
-		if instance.Port != 0 {
-			weights[instance.HostPort()] += instance.Weight
-		}
-	}
-	r.weights.Store(&weights)
-	state := resolver.State{ServiceConfig: r.channel.ParseServiceConfig(`{"loadBalancingConfig": [{"` + balancerName + `": {}}]}`)}
-	for address := range weights {
-		state.Addresses = append(state.Addresses, resolver.Address{Addr: address, Attributes: attributes.New(weightsKey{}, &r.weights)})
 	}
 	_ = r.channel.UpdateState(state) // An error asks a resolver to poll again, but changes are pushed here.
-	if len(weights) == 0 {
-		r.channel.ReportError(errorf(ErrNoInstances, "service %s has no instance that is healthy, is not draining and has the port", r.service))
-	}
 }
 
-type pickerBuilder struct{}
-
-func (pickerBuilder) Build(info base.PickerBuildInfo) balancer.Picker {
-	var ready []balancer.SubConn
-	for conn := range info.ReadySCs {
-		ready = append(ready, conn)
+func (r *serviceResolver) group(target pickTarget) addressGroup {
+	group := addressGroup{
+		weight: int(target.GetWeight()), weights: map[string]int{},
+		empty: fmt.Errorf("service %s has no instance that is healthy, is not draining and has the port", target.name()),
 	}
-	return picker{newWeighted(ready, func(conn balancer.SubConn) int {
-		address := info.ReadySCs[conn].Address
-		if weights, ok := address.Attributes.Value(weightsKey{}).(*addressWeights); ok {
-			return (*weights.Load())[address.Addr]
+	for i, instance := range target.instances.items {
+		if r.port != "" {
+			instance.Port = instance.NamedPorts[r.port]
+		} else if target.Port == "" {
+			instance.Port = cmp.Or(instance.NamedPorts["grpc"], instance.Port)
 		}
-		return defaultWeight
-	})}
-}
-
-type picker struct{ ready *weighted[balancer.SubConn] }
-
-func (p picker) Pick(balancer.PickInfo) (balancer.PickResult, error) {
-	if conn, ok := p.ready.pick(); ok {
-		return balancer.PickResult{SubConn: conn}, nil
+		if instance.Port != 0 {
+			group.weights[instance.HostPort()] += target.instances.weight(i)
+		}
 	}
-	return balancer.PickResult{}, balancer.ErrNoSubConnAvailable
+	return group
 }

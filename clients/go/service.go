@@ -4,36 +4,48 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
+
+	"google.golang.org/protobuf/proto"
 
 	pb "store.dev/store/storev1"
 )
 
-// Service is a live list of the instances of a service that may get traffic. It keeps the last list during an outage.
-// The maps and tags of its instances are shared, so do not modify them.
+// Service is a live list of the instances of a service that may get traffic, with the service's traffic policy. It keeps
+// the last state during an outage. The maps and tags of its instances are shared, so do not modify them.
 type Service struct {
 	stream  *resumable
 	name    string
-	usable  atomic.Pointer[weighted[Instance]]
+	from    locality
+	view    atomic.Pointer[serviceView]
 	changed chan struct{}
-	unsaved chan *pb.WatchServicesResponse // The state that has yet to be cached; nil if there is no cache.
-	state   *serviceState                  // Never a partial snapshot. Only the stream's goroutine uses it.
+	unsaved chan []cachedPart // The state that has yet to be cached; nil if there is no cache.
+
+	mu     sync.Mutex
+	policy *pb.TrafficPolicy        // Empty if there is none; nil until a member has sent it.
+	states map[string]*serviceState // The service and the policy's targets. Never a partial snapshot.
 }
 
-// SubscribeService subscribes to a service, which need not exist yet. It returns when the list has arrived, or with the
-// list from [WithServiceCache] if the cluster does not respond.
+// SubscribeService subscribes to a service, which need not exist yet. It returns when the list and the traffic policy have
+// arrived, or with those from [WithServiceCache] if the cluster does not respond.
 func (c *Client) SubscribeService(ctx context.Context, name string) (*Service, error) {
+	return c.subscribeService(ctx, name, c.caller.locality)
+}
+
+func (c *Client) subscribeService(ctx context.Context, name string, from locality) (*Service, error) {
+	if size := proto.Size(c.caller.identity); size > maxCallerBytes {
+		return nil, errorf(ErrTooLarge, "WithCaller: %d bytes (expected: at most %d)", size, maxCallerBytes)
+	}
 	s := &Service{
 		stream: c.newResumable(kindSubscription, fmt.Sprintf("subscription to service %.200q", name)),
-		name:   name, changed: make(chan struct{}, 1), state: newServiceState(),
+		name:   name, from: from, changed: make(chan struct{}, 1), states: map[string]*serviceState{},
 	}
 	if c.serviceCache != "" {
-		cache := newCacheFile(c.serviceCache, "service", c.namespace, name)
-		s.unsaved = make(chan *pb.WatchServicesResponse, 1)
-		c.spawn(func() { s.save(cache) })
-		s.stream.afterCacheDelay(ctx, func() { s.startFromCache(cache) })
+		s.unsaved = make(chan []cachedPart, 1)
+		c.spawn(s.save)
+		s.stream.afterCacheDelay(ctx, s.startFromCache)
 	}
 	if err := s.stream.start(ctx, s.run); err != nil {
 		return nil, err
@@ -41,8 +53,8 @@ func (c *Client) SubscribeService(ctx context.Context, name string) (*Service, e
 	return s, nil
 }
 
-// Instances returns the current list, sorted by node and id.
-func (s *Service) Instances() []Instance { return slices.Clone(s.usable.Load().items) }
+// Instances returns the current list, sorted by node and id. The traffic policy and zones do not affect it.
+func (s *Service) Instances() []Instance { return slices.Clone(s.view.Load().usable) }
 
 // Next returns the current list. After the first call, it waits for a change of the service, which may leave the list
 // as it was. It fails if the subscription has ended.
@@ -53,12 +65,15 @@ func (s *Service) Next(ctx context.Context) ([]Instance, error) {
 	return s.Instances(), nil
 }
 
-// Pick chooses from the current list in proportion to the weights, or fails with [ErrNoInstances]. It never blocks.
+// Pick chooses a target of the traffic policy, and then one of its nearest instances, each in proportion to the weights.
+// The Port of the result is the one that the target names, if it names one. Pick fails with [ErrNoInstances] if the target
+// has no instance. It never blocks.
 func (s *Service) Pick() (Instance, error) {
-	if instance, ok := s.usable.Load().pick(); ok {
+	target, _ := s.view.Load().targets.pick()
+	if instance, ok := target.instances.pick(); ok {
 		return instance, nil
 	}
-	return Instance{}, errorf(ErrNoInstances, "service %s has no instance that is healthy and not draining", s.name)
+	return Instance{}, errorf(ErrNoInstances, "service %s has no instance that is healthy and not draining", target.name())
 }
 
 // Context returns a context that ends when the list is no longer updated. context.Cause returns the reason.
@@ -74,45 +89,9 @@ func (s *Service) Err() error { return s.stream.err() }
 // Close ends the subscription.
 func (s *Service) Close() { s.stream.close() }
 
-func (s *Service) run(ctx context.Context) error {
-	c := s.stream.client
-	request := &pb.WatchServicesRequest{
-		Namespace: c.namespace, Scope: &pb.WatchServicesRequest_Service{Service: s.name}, AtLeastRevision: c.revision.Load(),
-	}
-	if s.state.checksum != 0 {
-		request.Known = []*pb.KnownService{{Service: s.name, Revision: s.state.summary.GetLastChangeRevision(), Checksum: s.state.checksum}}
-	}
-	sub, err := s.stream.subscribe(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Services{Services: request}})
-	if err != nil {
-		return err
-	}
-	for state := newServiceState(); s.stream.err() == nil; {
-		update, err := sub.next(ctx, nil)
-		if err != nil {
-			return err
-		}
-		message := update.GetServices()
-		if len(message.GetResumed()) > 0 {
-			*state = serviceState{maps.Clone(s.state.instances), s.state.summary, s.state.checksum}
-		}
-		state.apply(message)
-		if message.GetComplete() {
-			s.state = state
-		}
-		if s.state == state {
-			c.observeRevision(message.GetRevision())
-			if s.unsaved != nil {
-				replace(s.unsaved, state.toProto())
-			}
-			s.usable.Store(state.usable())
-			s.stream.caughtUp()
-			s.notify()
-		}
-	}
-	return s.stream.err()
-}
-
-func (s *Service) notify() {
+// publish replaces the view. The caller holds mu.
+func (s *Service) publish(policy *pb.TrafficPolicy, states map[string]*serviceState) {
+	s.view.Store(newServiceView(s.name, policy, states, s.from))
 	select {
 	case s.changed <- struct{}{}:
 	default:
@@ -120,76 +99,68 @@ func (s *Service) notify() {
 	s.stream.establish()
 }
 
-func (s *Service) startFromCache(cache cacheFile) {
-	if saved := (&pb.WatchServicesResponse{}); s.usable.Load() == nil && s.stream.readCache(cache, saved) {
-		state := newServiceState()
-		if state.apply(saved); s.usable.CompareAndSwap(nil, state.usable()) {
-			s.notify()
+func (s *Service) cacheFile(kind, name string) cacheFile {
+	return newCacheFile(s.stream.client.serviceCache, kind, s.stream.client.namespace, name)
+}
+
+func (s *Service) startFromCache() {
+	own, policy := &pb.WatchServicesResponse{}, &pb.TrafficPolicy{}
+	if s.view.Load() != nil || !s.stream.readCache(s.cacheFile("service", s.name), own) {
+		return
+	}
+	hasPolicy := s.cacheFile("policy", s.name).read(policy) == nil // Older versions did not save it.
+	states := map[string]*serviceState{s.name: newServiceState()}
+	states[s.name].apply(own)
+	for _, target := range routeTargets(s.name, policy) {
+		if saved := (&pb.WatchServicesResponse{}); states[target.Service] == nil && s.cacheFile("service", target.Service).read(saved) == nil {
+			states[target.Service] = newServiceState()
+			states[target.Service].apply(saved)
 		}
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// If a member has sent the instances, it is about to send the policy.
+	if s.view.Load() == nil && (hasPolicy || s.states[s.name] == nil) {
+		s.publish(policy, states)
+	}
+}
+
+var noPolicy = &pb.TrafficPolicy{}
+
+type cachedPart struct {
+	file  cacheFile
+	state proto.Message
+}
+
+// saveLater queues the files in an order in which a crash leaves neither instances without their policy, nor a policy
+// without its targets. The caller holds mu.
+func (s *Service) saveLater() {
+	if s.unsaved == nil {
+		return
+	}
+	var parts []cachedPart
+	for name, state := range s.states {
+		if name != s.name {
+			parts = append(parts, cachedPart{s.cacheFile("service", name), state.toProto()})
+		}
+	}
+	replace(s.unsaved, append(parts,
+		cachedPart{s.cacheFile("policy", s.name), cmp.Or(s.policy, noPolicy)}, cachedPart{s.cacheFile("service", s.name), s.states[s.name].toProto()}))
 }
 
 // save writes the cache in a goroutine of its own, so that a slow disk delays no update.
-func (s *Service) save(cache cacheFile) {
+func (s *Service) save() {
+	var saved []cachedPart
 	for s.stream.err() == nil || len(s.unsaved) > 0 {
 		select {
-		case state := <-s.unsaved:
-			s.stream.writeCache(cache, state)
+		case parts := <-s.unsaved:
+			for _, part := range parts {
+				if !slices.Contains(saved, part) {
+					s.stream.writeCache(part.file, part.state)
+				}
+			}
+			saved = parts
 		case <-s.stream.ctx.Done():
 		}
 	}
-}
-
-type instanceKey struct{ node, id string }
-
-// serviceState holds all instances of a service, whatever their health.
-type serviceState struct {
-	instances map[instanceKey]*pb.InstanceState
-	summary   *pb.ServiceSummary
-	checksum  uint64 // Identifies this state to a member; 0 if a subscription cannot resume from it.
-}
-
-func newServiceState() *serviceState {
-	return &serviceState{instances: map[instanceKey]*pb.InstanceState{}}
-}
-
-func (s *serviceState) apply(message *pb.WatchServicesResponse) {
-	for _, state := range message.GetInstances() {
-		s.instances[instanceKey{state.Instance.GetNode(), state.Instance.GetId()}] = state
-		s.checksum = 0
-	}
-	for _, ref := range message.GetRemoved() {
-		delete(s.instances, instanceKey{ref.Node, ref.Id})
-		s.checksum = 0
-	}
-	for _, summary := range message.GetServices() {
-		s.summary, s.checksum = summary, message.Checksum
-	}
-	if len(message.GetServicesRemoved()) > 0 {
-		*s = *newServiceState()
-	}
-}
-
-func (s *serviceState) toProto() *pb.WatchServicesResponse {
-	message := &pb.WatchServicesResponse{Services: []*pb.ServiceSummary{s.summary}}
-	for _, state := range s.instances {
-		message.Instances = append(message.Instances, state)
-	}
-	return message
-}
-
-// usable applies the rules of Discovery.Resolve. While so many instances are critical that the service is protected,
-// those get traffic too, unless they have never been healthy.
-func (s *serviceState) usable() *weighted[Instance] {
-	version := s.summary.GetPolicy().GetDefaultVersion()
-	var usable []Instance
-	for _, state := range s.instances {
-		starting := slices.ContainsFunc(state.Checks, (*pb.CheckState).GetNeverWell)
-		healthy := state.Status != pb.HealthStatus_HEALTH_STATUS_CRITICAL || s.summary.GetProtected() && !starting
-		if healthy && !state.Instance.Draining && (version == "" || version == state.Instance.Version) {
-			usable = append(usable, toInstance(state.Instance))
-		}
-	}
-	slices.SortFunc(usable, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.ID, b.ID)) })
-	return newWeighted(usable, func(i Instance) int { return i.Weight })
 }

@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -73,11 +74,15 @@ func TestServiceResumesFromKnownState(t *testing.T) {
 		f.ok(a.Deregister(f.ctx))
 		must(f.admin.Register(f.ctx, instance("c", 82, 1), testTimeout))
 		f.equal(service.Instances()[0].ID, "a")
-		p.inject(nil)
+		var known atomic.Int64
+		p.inject(func(_ context.Context, _ string, isResponse bool) error {
+			if request := (&pb.SubscribeRequest{}); !isResponse && p.lastRequest("Subscribe", request) == nil && len(request.Commands) > 0 {
+				known.Add(int64(len(request.Commands[0].GetServices().GetKnown())))
+			}
+			return nil
+		})
 		f.awaitInstances(service, "b", "c")
-		var request pb.SubscribeRequest
-		f.ok(p.lastRequest("Subscribe", &request))
-		f.equal(len(request.Commands[0].GetServices().GetKnown()), 1)
+		f.equal(known.Load() > 0, true)
 	})
 }
 

@@ -25,7 +25,7 @@ const (
 // Option is a setting of [New]. Except for the endpoints, an empty string selects the default, whatever the variable says.
 type Option func(*settings)
 
-// WithServiceCache keeps the last list of each service in a directory, so that [Client.SubscribeService] and
+// WithServiceCache keeps the last list and traffic policy of each service in a directory, so that [Client.SubscribeService] and
 // [Client.Resolver] can start during an outage.
 func WithServiceCache(directory string) Option {
 	return func(s *settings) { s.serviceCache = directory }
@@ -82,6 +82,7 @@ func override(variable, value string) Option {
 
 type settings struct {
 	serviceCache string
+	caller       callerSettings
 	overrides    map[string]string
 	log          *slog.Logger
 	endpoints    []string

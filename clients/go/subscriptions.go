@@ -81,6 +81,21 @@ func (c *Client) joinStream(ctx context.Context, l *link, token *loadedToken, ma
 		l.subscriptions = s
 		c.spawn(func() { s.cancel(s.run(c)) })
 	}
+	return s.join(ctx, mayBlock)
+}
+
+// add starts a subscription that must reach the same member as the stream's others. It lasts until ctx ends.
+func (s *subscriptionStream) add(ctx context.Context, start *pb.SubscriptionCommand) *subscription {
+	s.link.subscriptionsMu.Lock()
+	sub := s.join(ctx, false)
+	s.link.subscriptionsMu.Unlock()
+	sub.send(ctx, start)
+	context.AfterFunc(ctx, sub.close)
+	return sub
+}
+
+// join needs link.subscriptionsMu.
+func (s *subscriptionStream) join(ctx context.Context, mayBlock bool) *subscription {
 	s.lastID++
 	sub := &subscription{
 		stream: s, id: s.lastID, mayBlock: mayBlock,

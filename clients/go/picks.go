@@ -1,0 +1,226 @@
+package store
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"slices"
+
+	pb "store.dev/store/storev1"
+)
+
+// locality is where a caller runs. An empty field is unknown.
+type locality struct{ zone, region string }
+
+// callerSettings describe the application as a caller of services.
+type callerSettings struct {
+	locality
+	identity *pb.ConfigInstance
+}
+
+// WithZone sets where the application runs. [Service.Pick] and [Client.Resolver] then prefer the instances in that zone, and
+// after them those in that region. Either may be empty.
+func WithZone(zone, region string) Option {
+	return func(s *settings) { s.caller.locality = locality{zone, region} }
+}
+
+// WithCaller sets the id and labels by which a canary release of a traffic policy selects the application. The default id
+// is the value of HOSTNAME.
+func WithCaller(id string, labels map[string]string) Option {
+	return func(s *settings) { s.caller.identity = &pb.ConfigInstance{Id: id, Labels: maps.Clone(labels)} }
+}
+
+func (c callerSettings) withDefaults() callerSettings {
+	c.identity = cmp.Or(c.identity, &pb.ConfigInstance{Id: os.Getenv("HOSTNAME")})
+	return c
+}
+
+// serviceView is what an application sees of a service. Immutable, except for the positions of its picks.
+type serviceView struct {
+	usable  []Instance
+	targets *weighted[pickTarget]
+}
+
+// pickTarget is a target of a route, with the instances that get its share of the picks.
+type pickTarget struct {
+	*pb.TrafficTarget
+	instances *weighted[Instance]
+}
+
+func (t pickTarget) name() string {
+	name := t.Service
+	if t.Subset != "" {
+		name += " subset " + t.Subset
+	}
+	if t.Port != "" {
+		name += " port " + t.Port
+	}
+	return name
+}
+
+// routeTargets returns the targets that get picks, each with its service and weight. A member sends only the route
+// of a call without attributes. An older one sends all routes, of which the first without conditions applies.
+func routeTargets(service string, policy *pb.TrafficPolicy) (targets []*pb.TrafficTarget) {
+	matchesAll := func(m *pb.TrafficMatch) bool {
+		return len(m.Methods)+len(m.Hosts)+len(m.Headers)+len(m.Query) == 0 && m.Path+m.PathRegex == "" && len(m.PathPrefix) <= 1
+	}
+	for _, route := range policy.GetRoutes() {
+		if len(route.Matches) > 0 && !slices.ContainsFunc(route.Matches, matchesAll) {
+			continue
+		}
+		for _, t := range route.Targets {
+			weight := t.GetWeight()
+			if len(route.Targets) == 1 {
+				weight = 100
+			}
+			target := &pb.TrafficTarget{Service: cmp.Or(t.Service, service), Subset: t.Subset, Weight: &weight}
+			if t.Tls == nil { // Only proxies apply a target's TLS, and its port would not accept a call without it.
+				target.Port = t.Port
+			}
+			if weight > 0 {
+				targets = append(targets, target)
+			}
+		}
+		break
+	}
+	return targets
+}
+
+// newServiceView applies a policy, which may be nil. A target whose service is not in states gets no share.
+func newServiceView(service string, policy *pb.TrafficPolicy, states map[string]*serviceState, from locality) *serviceView {
+	targets := slices.DeleteFunc(routeTargets(service, policy), func(t *pb.TrafficTarget) bool { return states[t.Service] == nil })
+	if len(targets) == 0 {
+		targets = []*pb.TrafficTarget{{Service: service}}
+	}
+	picks := mapSlice(targets, func(t *pb.TrafficTarget) pickTarget { return states[t.Service].pickTarget(t, policy, from) })
+	return &serviceView{
+		usable:  mapSlice(states[service].usable(nil), func(s *pb.InstanceState) Instance { return toInstance(s.Instance) }),
+		targets: newWeighted(picks, func(t pickTarget) int { return int(t.GetWeight()) }),
+	}
+}
+
+type instanceKey struct{ node, id string }
+
+// serviceState holds all instances of a service, whatever their health.
+type serviceState struct {
+	instances map[instanceKey]*pb.InstanceState
+	summary   *pb.ServiceSummary
+	checksum  uint64                    // Identifies this state to a member; 0 if a subscription cannot resume from it.
+	encoded   *pb.WatchServicesResponse // The result of toProto; nil after a change.
+}
+
+func newServiceState() *serviceState {
+	return &serviceState{instances: map[instanceKey]*pb.InstanceState{}}
+}
+
+func (s *serviceState) clone() *serviceState {
+	return &serviceState{instances: maps.Clone(s.instances), summary: s.summary, checksum: s.checksum}
+}
+
+func (s *serviceState) apply(message *pb.WatchServicesResponse) {
+	s.encoded = nil
+	for _, state := range message.GetInstances() {
+		s.instances[instanceKey{state.Instance.GetNode(), state.Instance.GetId()}] = state
+		s.checksum = 0
+	}
+	for _, ref := range message.GetRemoved() {
+		delete(s.instances, instanceKey{ref.Node, ref.Id})
+		s.checksum = 0
+	}
+	for _, summary := range message.GetServices() {
+		s.summary, s.checksum = summary, message.Checksum
+	}
+	if len(message.GetServicesRemoved()) > 0 {
+		*s = *newServiceState()
+	}
+}
+
+func (s *serviceState) toProto() *pb.WatchServicesResponse {
+	if s.encoded == nil {
+		s.encoded = &pb.WatchServicesResponse{Services: []*pb.ServiceSummary{s.summary}}
+		for _, state := range s.instances {
+			s.encoded.Instances = append(s.encoded.Instances, state)
+		}
+	}
+	return s.encoded
+}
+
+// usable applies the rules of Discovery.Resolve to a subset, or with nil to the default version. While so many instances
+// are critical that the service is protected, those get traffic too, unless they have never been healthy.
+func (s *serviceState) usable(subset *pb.TrafficSubset) (usable []*pb.InstanceState) {
+	subset = cmp.Or(subset, &pb.TrafficSubset{Version: s.summary.GetPolicy().GetDefaultVersion()})
+	for _, state := range s.instances {
+		starting := slices.ContainsFunc(state.Checks, (*pb.CheckState).GetNeverWell)
+		if (isHealthy(state) || s.summary.GetProtected() && !starting) && !state.Instance.Draining && inSubset(state.Instance, subset) {
+			usable = append(usable, state)
+		}
+	}
+	slices.SortFunc(usable, func(a, b *pb.InstanceState) int {
+		return cmp.Or(cmp.Compare(a.Instance.Node, b.Instance.Node), cmp.Compare(a.Instance.Id, b.Instance.Id))
+	})
+	return usable
+}
+
+func isHealthy(state *pb.InstanceState) bool {
+	return state.Status != pb.HealthStatus_HEALTH_STATUS_CRITICAL
+}
+
+func inSubset(instance *pb.Instance, subset *pb.TrafficSubset) bool {
+	for name, wanted := range subset.Metadata {
+		if value, ok := instance.Metadata[name]; !ok || value != wanted {
+			return false
+		}
+	}
+	lacksTag := slices.ContainsFunc(subset.Tags, func(tag string) bool { return !slices.Contains(instance.Tags, tag) })
+	return !lacksTag && (subset.Version == "" || subset.Version == instance.Version)
+}
+
+func (s *serviceState) pickTarget(target *pb.TrafficTarget, policy *pb.TrafficPolicy, from locality) pickTarget {
+	var usable []*pb.InstanceState
+	if target.Subset == "" {
+		usable = s.usable(nil)
+	} else if at := slices.IndexFunc(policy.Subsets, func(s *pb.TrafficSubset) bool { return s.Name == target.Subset }); at >= 0 {
+		usable = s.usable(policy.Subsets[at])
+	}
+	usable = slices.DeleteFunc(usable, func(state *pb.InstanceState) bool {
+		return target.Port != "" && !slices.ContainsFunc(state.Instance.Ports, func(p *pb.Port) bool { return p.Name == target.Port })
+	})
+	instances := mapSlice(s.nearest(usable, from, policy.GetFailoverZones()), func(state *pb.InstanceState) Instance {
+		instance := toInstance(state.Instance)
+		instance.Port = cmp.Or(instance.NamedPorts[target.Port], instance.Port)
+		return instance
+	})
+	weight := func(i Instance) int { return i.Weight }
+	if b := cmp.Or(policy.GetBalancing(), s.summary.GetPolicy().GetBalancing()); b == pb.Balancing_BALANCING_ROUND_ROBIN || b == pb.Balancing_BALANCING_RANDOM {
+		weight = func(Instance) int { return 1 }
+	}
+	return pickTarget{target, newWeighted(instances, weight)}
+}
+
+// nearest returns the first of these that has enough healthy instances: the caller's zone, each failover zone, the
+// caller's region, and all.
+func (s *serviceState) nearest(usable []*pb.InstanceState, from locality, failoverZones []string) []*pb.InstanceState {
+	var places []locality
+	if from.zone != "" {
+		places = mapSlice(append([]string{from.zone}, failoverZones...), func(zone string) locality { return locality{zone: zone} })
+	}
+	if from.region != "" {
+		places = append(places, locality{region: from.region})
+	}
+	policy := s.summary.GetPolicy()
+	for _, place := range places {
+		var inside []*pb.InstanceState
+		var healthy int32
+		for _, state := range usable {
+			if place == (locality{zone: state.Instance.Zone}) || place == (locality{region: state.Instance.Region}) {
+				if inside = append(inside, state); isHealthy(state) {
+					healthy++
+				}
+			}
+		}
+		if healthy >= max(1, policy.GetZoneMinHealthy()) && !policy.GetNoZonePreference() {
+			return inside
+		}
+	}
+	return usable
+}
