@@ -3139,14 +3139,13 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
     IN_STEP_FIELD_NUMBER: builtins.int
     ACK_DELAY_MS_FIELD_NUMBER: builtins.int
     RESOLVED_FIELD_NUMBER: builtins.int
+    PARTIAL_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader:
         """The revision that the subscriber has reached with this message."""
     @property
     def changes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigChange]:
-        """The changes of one revision, or a part of the initial snapshot. The changes of one revision arrive in one message
-        unless they exceed 1 MiB in total.
-        """
+        """The changes of one revision, or a part of them or of the initial snapshot; see `partial`."""
     in_step: builtins.bool
     """The end-of-snapshot marker, sent once: the state as of header.revision has been sent, and changes follow."""
     ack_delay_ms: builtins.int
@@ -3159,6 +3158,11 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
     `known`, must not reach the application: read it with Get (`resolve` and `seen_by`), or use another member. An older
     member does not report changes of the used entries.
     """
+    partial: builtins.bool
+    """The next message continues this revision or the snapshot, and may have no changes. A revision is split if it exceeds
+    1 MiB, or if the member must load an entry, such as a secret. Wait for a message without this flag to apply a
+    publication as a whole. Older members never set it.
+    """
     def __init__(
         self,
         *,
@@ -3167,9 +3171,10 @@ class ConfigSubscribeResponse(google.protobuf.message.Message):
         in_step: builtins.bool = ...,
         ack_delay_ms: builtins.int = ...,
         resolved: builtins.bool = ...,
+        partial: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step", "resolved", b"resolved"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step", "partial", b"partial", "resolved", b"resolved"]) -> None: ...
 
 global___ConfigSubscribeResponse = ConfigSubscribeResponse
 

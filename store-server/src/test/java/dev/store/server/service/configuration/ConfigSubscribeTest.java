@@ -16,6 +16,7 @@ import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKnown;
@@ -27,6 +28,7 @@ import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.api.v1.ConfigType;
 import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
@@ -105,6 +107,26 @@ class ConfigSubscribeTest {
                     .filteredOn(message -> message.getChangesCount() > 0)
                     .singleElement()
                     .satisfies(message -> assertThat(message.getChangesCount()).isEqualTo(2));
+        }
+    }
+
+    @Test
+    void onlyTheLastMessageOfALargeReleaseIsNotPartial() {
+        String json = "[\"" + "x".repeat(600_000) + "\"]";
+        ConfigDraft.Builder first = text("g/a", json).setType(ConfigType.CONFIG_TYPE_JSON);
+        ConfigDraft.Builder second = first.clone().setKey(key("g/b"));
+        try (WireSubscriber subscriber = new WireSubscriber(
+                        cluster.follower(),
+                        ConfigSubscription.newBuilder().addGroups("g").setWithJson(true))
+                .awaitInStep()) {
+            publish(cluster.leader(), first, second);
+
+            subscriber.awaitChanges(2);
+            TestCluster.await(
+                    "the end of the release", () -> subscriber.messages().size() == 4);
+            assertThat(subscriber.messages())
+                    .extracting(ConfigSubscribeResponse::getPartial)
+                    .containsExactly(false, true, true, false);
         }
     }
 

@@ -48,6 +48,9 @@ public final class ConfigDelivery extends Subscription {
     private @Nullable CompletableFuture<Void> historySent;
 
     private boolean snapshotEndSent;
+    /** Whether the last message has announced another one for its revision. */
+    private boolean partialSent;
+
     private long reached;
     private DeliveryPlan.Trigger occasion = DeliveryPlan.Trigger.BEGIN;
     private Iterator<EntryState> states = List.<EntryState>of().iterator();
@@ -158,6 +161,7 @@ public final class ConfigDelivery extends Subscription {
     private @Nullable ByteString nextMessage(ConfigSubscriberState running) {
         ByteString changes = ByteString.EMPTY;
         boolean inStep = false;
+        boolean partial = true;
         int bytes = 0;
         while (bytes < MESSAGE_BYTES && !inStep && !isWaiting()) {
             if (!ready.isEmpty()) {
@@ -174,17 +178,21 @@ public final class ConfigDelivery extends Subscription {
                 snapshotEndSent = true;
                 running.snapshotSent();
                 inStep = true;
-            } else if (!changes.isEmpty() || !nextStates(running)) {
+                partial = false;
+            } else if (partialSent || !changes.isEmpty() || !nextStates(running)) {
                 // Each message holds the changes of only one revision.
+                partial = false;
                 break;
             }
         }
-        if (changes.isEmpty() && !inStep) {
+        if (changes.isEmpty() && !inStep && (partial || !partialSent)) {
             return null;
         }
+        partialSent = partial;
         return ConfigSubscribeResponse.newBuilder()
                 .setHeader(context.headers().at(reached))
                 .setInStep(inStep)
+                .setPartial(partial)
                 .setResolved(resolved != null)
                 .setAckDelayMs(context.subscriptions().ackDelayMillis())
                 .build()
