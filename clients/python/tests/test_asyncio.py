@@ -20,7 +20,11 @@ def run(test, *arguments, **options):
 def test_both_interfaces_have_the_same_parameters():
     def methods(cls):
         found = inspect.getmembers(cls, inspect.isfunction)
-        return {name: inspect.signature(method).parameters for name, method in found if name[0] != "_"}
+        return {name: parameters(method) for name, method in found if name[0] != "_"}
+
+    def parameters(method):
+        found = inspect.signature(method).parameters.values()
+        return [each.name if each.name == "work" else each for each in found]  # Each interface has its own Lock.
 
     for name in set(aio.__all__) - {"Opening"}:
         assert methods(getattr(aio, name)) == methods(getattr(store_client, name))
@@ -108,5 +112,35 @@ def test_generated_stub():
     async def test(client):
         async with await client.channel() as channel:
             await kv_pb2_grpc.KVStub(channel).Get(kv_pb2.GetRequest(key=b"k"), metadata=client.metadata())
+
+    run(test)
+
+
+def test_the_work_of_a_leader_is_cancelled_after_a_loss_and_a_close(admin):
+    async def test(client):
+        terms, cancelled = asyncio.Queue(), []
+
+        async def work(lock):
+            terms.put_nowait(lock)
+            try:
+                await asyncio.Event().wait()
+            finally:
+                cancelled.append(lock)
+
+        async with client.lead("l", "me", work, ttl=6):
+            first = await terms.get()
+            admin.call("Lease.Revoke", lease_id=first.id)
+            second = await terms.get()
+            assert cancelled == [first]
+        assert cancelled == [first, second] and not admin.call("Lease.List").leases
+
+    run(test)
+
+
+def test_leaving_the_block_of_a_lost_lock_raises(admin):
+    async def test(client):
+        with pytest.raises(store_client.LockLostError):
+            async with client.lock("l", ttl=LONG) as lock:
+                admin.call("Lease.Revoke", lease_id=lock.id)
 
     run(test)

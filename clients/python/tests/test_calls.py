@@ -3,6 +3,7 @@
 import pickle
 
 import pytest
+import store_client
 from store_client import Client, Compare, Delete, Get, Put, StoreError
 from support import LONG, eventually, fails
 
@@ -19,6 +20,33 @@ def test_scan_reads_all_pages(client):
     for key in ("a1", "a2", "b"):
         client.put(key, "x" * 600_000)
     assert [entry.key for entry in client.scan("a")] == [b"a1", b"a2"]
+
+
+def test_reads_with_a_limit_a_range_or_a_revision(client, history):
+    def keys(*arguments, **options):
+        return [entry.key for entry in client.scan(*arguments, **options)]
+
+    revisions = [client.put(key, "x" * 600_000) for key in ("a1", "a2", "a3", "b", b"\xff\xff")]
+    assert keys("a", limit=2) == keys("", end="a3") == keys("", revision=revisions[1]) == [b"a1", b"a2"]
+    assert keys("a", start="a2", end="c") == [b"a2", b"a3"]
+    assert keys("a", start="b") == keys("", start="b", end="a") == keys("", limit=0) == []
+    assert keys(b"\xff", start="a") == [b"\xff\xff"]
+    assert client.get("b", revision=revisions[2]) is None and client.get("b", revision=revisions[3])
+    with fails("FUTURE_REVISION"):
+        client.get("b", revision=1 << 60)
+
+
+def test_an_error_has_the_class_of_its_code(client):
+    with pytest.raises(store_client.InvalidArgumentError):
+        client.get("")
+    for error, expected in (
+        (StoreError("DEADLINE_EXCEEDED", ""), store_client.UnavailableError),
+        (StoreError("DEADLINE_EXCEEDED", "", outcome_unknown=True), store_client.OutcomeUnknownError),
+        (StoreError("CONNECTION_LOST", "", {}, True), store_client.OutcomeUnknownError),
+        (StoreError("A_FUTURE_CODE", ""), StoreError),
+    ):
+        copy = pickle.loads(pickle.dumps(error))
+        assert (type(error), type(copy), vars(copy)) == (expected, expected, vars(error))
 
 
 def test_both_branches_of_a_transaction(client):

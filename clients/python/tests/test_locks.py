@@ -1,7 +1,9 @@
 """Leases, locks and elections."""
 
+import queue
+
 import pytest
-from store_client import Leader, _lease
+from store_client import Leader, LeaseLostError, LockLostError, _lease
 from support import LONG, eventually, fails
 
 
@@ -83,3 +85,40 @@ def test_election(client):
     assert leaders.next(LONG) == Leader(b"me", leadership.token)
     leadership.close()
     assert leaders.next(LONG) is None
+
+
+def test_leaving_the_block_of_a_lost_lock_or_lease_raises(admin, monkeypatch):
+    monkeypatch.setattr(_lease, "renewal_interval", lambda ttl: LONG)  # No renewal notices the loss.
+    client = admin.client
+    with pytest.raises(LeaseLostError), client.lease(10 * LONG) as lease:
+        admin.call("Lease.Revoke", lease_id=lease.id)
+    with pytest.raises(LockLostError), client.lock("l", ttl=10 * LONG) as lock:
+        admin.call("Locks.Unlock", name="l", owner=lock._resource._owner, lease_id=lock.id)
+    with pytest.raises(LockLostError), client.campaign("l", "me", ttl=10 * LONG) as lock:
+        lock._resource._expires_at = 0
+    with pytest.raises(KeyError), client.lock("l", ttl=10 * LONG) as lock:
+        admin.call("Lease.Revoke", lease_id=lock.id)
+        raise KeyError
+    with client.lock("l", ttl=LONG) as lock:
+        lock.close()
+    assert not lock.error
+
+
+def test_the_election_loop_leads_again_after_a_loss_or_a_failure(admin, caplog):
+    terms, held_until_the_end = queue.SimpleQueue(), []
+
+    def work(lock):
+        terms.put(lock)
+        if "has failed\n" not in caplog.text:
+            raise KeyError
+        assert lock.wait_lost() and not lock.valid
+        held_until_the_end.append(admin.call("Locks.Verify", name="l", token=lock.token).held)
+
+    with admin.client.lead("l", "me", work, ttl=LONG) as leadership:
+        first, second = terms.get(timeout=LONG), terms.get(timeout=LONG)
+        admin.call("Lease.Revoke", lease_id=second.id)
+        assert first.token < second.token < terms.get(timeout=LONG).token
+        assert leadership.leads
+    assert held_until_the_end == [False, True] and not leadership.leads
+    assert not admin.call("Lease.List").leases
+    assert admin.client.lead("", "me", work).wait_failed(LONG)

@@ -3,6 +3,7 @@
 import os
 import re
 import signal
+import socket
 from contextlib import contextmanager
 from urllib.request import urlopen
 
@@ -11,6 +12,7 @@ import pytest
 from support import LONG, PROJECT, eventually, python
 
 PROGRAMS = PROJECT / "tests/programs"
+OLD = grpc.__version__.startswith("1.49.")  # Its forked children cannot use gRPC.
 PRELUDE = """
 import signal, sys, threading, time, store_client
 signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -27,9 +29,37 @@ apply = lambda version: (entered.set(), threading.Event().wait())
 threading.Thread(target=client.config, args=["g", "n", apply], daemon=True).start()
 entered.wait()
 """
-    with python("-c", PRELUDE + RESOURCES + blocked_callback) as process:
+    registers = "client.register('s', '127.0.0.1', 1, ttl=900), client.lead('e', '', lambda _: time.sleep(900))\n"
+    with python("-c", PRELUDE + RESOURCES + registers + blocked_callback) as process:
         assert process.wait(LONG) == 0
+    assert not admin.registered() and not admin.call("Lease.List").leases
     assert "Traceback" not in capfd.readouterr().err
+
+
+@pytest.mark.parametrize("closes", ["", "import atexit; atexit.register(client.close)"], ids=["alone", "atexit"])
+def test_an_exit_needs_no_new_thread(admin, closes):
+    """Behaves as Python 3.12.0 to 3.12.2 do."""
+    script = f"""{closes}
+import atexit
+def forbid_threads():
+    sys.version_info, threading.Thread.start, threading.main_thread().is_alive = (3, 12, 1), None, bool
+atexit.register(forbid_threads)
+"""
+    with python("-c", PRELUDE + RESOURCES + script) as process:
+        assert process.wait(LONG) == 0
+    assert not admin.call("Lease.List").leases
+
+
+def test_a_child_of_multiprocessing_releases_its_lock(admin):
+    script = """
+import multiprocessing
+child = multiprocessing.get_context("fork").Process(target=client.lock, args=["l"], kwargs={"ttl": 900})
+child.start(), child.join()
+sys.exit(child.exitcode)
+"""
+    with python("-c", PRELUDE + script) as process:
+        assert process.wait(LONG) == 0
+    assert not admin.call("Lease.List").leases
 
 
 def test_close_leaves_no_thread():
@@ -103,7 +133,7 @@ def test_gunicorn_with_a_client_that_the_master_has_not_used(admin, gunicorn, ar
 
 def test_gunicorn_with_a_master_that_calls_and_registers(admin, gunicorn):
     with gunicorn("used", "--preload", "-c", PROJECT / "examples/gunicorn_config.py") as responses:
-        if grpc.__version__.startswith("1.49."):
+        if OLD:
             assert all("omit --preload" in response for response in responses)
         else:
             assert responses == ["hello"] * admin.client.get("requests").version
@@ -122,8 +152,97 @@ def test_gevent_is_refused(capfd):
     assert "needs real threads" in capfd.readouterr().err
 
 
-def test_a_fork_warns_once_about_a_subscription(capfd):
-    script = "import os\nclient.config('g', 'n', print)\nfor _ in range(2): os.fork() or os._exit(0)"
+def test_continuous_forks_starve_nothing(history, capfd):
+    with python(PROGRAMS / "pool.py") as process:
+        assert process.wait(2 * LONG) == 0
+    assert "Traceback" not in capfd.readouterr().err
+
+
+def test_a_short_lived_child_does_not_connect():
+    script = """
+import os
+client.config("g", "n", instance="i")
+if not os.fork():
+    time.sleep(0.2)
+    os._exit(len(store_client._process.current.connection_closers))
+sys.exit(os.wait()[1])
+"""
     with python("-c", PRELUDE + script) as process:
         assert process.wait(LONG) == 0
-    assert capfd.readouterr().err.count("does not update forked workers") == 1
+
+
+def test_the_status_waits_for_a_child_that_never_calls_the_client(admin, tmp_path):
+    script = """
+import os, pathlib
+directory = pathlib.Path(sys.argv[1])
+instances = client.instances("s")
+client.config("g", "n", lambda version: (directory / f"{os.getpid()}-{version.content}").touch(), instance="i")
+if child := os.fork():
+    os.waitpid(child, os.WUNTRACED)
+    client.put("pids", f"{os.getpid()} {child}")
+else:
+    os.kill(os.getpid(), signal.SIGSTOP)
+    while not instances.next():
+        pass
+    (directory / "instances").touch()
+signal.pause()
+"""
+    admin.publish("1")
+    with python("-c", PRELUDE + script, tmp_path):
+        parent, child = eventually(lambda: admin.client.get("pids")).value.decode().split()
+        admin.publish("2")
+        eventually((tmp_path / f"{parent}-2").exists)
+        admin.client.register("s", "127.0.0.1", 1)
+        assert all(admin.receipts() in ([], [(0, "")], [(1, "")]) for _ in range(50))
+        os.kill(int(child), signal.SIGKILL if OLD else signal.SIGCONT)
+        eventually(lambda: admin.receipts() == [(2, "")] * (1 if OLD else 2))
+        if not OLD:
+            assert (tmp_path / f"{child}-2").exists() and not (tmp_path / f"{child}-1").exists()
+            eventually((tmp_path / "instances").exists)
+
+
+@pytest.mark.parametrize("preload", [[]] if OLD else [[], ["--preload"]], ids=str)
+def test_gunicorn_workers_have_the_version_that_the_status_shows(admin, tmp_path, preload):
+    admin.publish("1")
+    with socket.create_server(("127.0.0.1", 0)) as reserved:
+        address = f"127.0.0.1:{reserved.getsockname()[1]}"
+    options = ["--chdir", PROGRAMS, "-b", address, "-w", 2, "-t", LONG, *preload, "application"]
+    with python("-m", "gunicorn", *options, BEFORE_FORK="used", HOME=str(tmp_path)):
+        eventually(lambda: len(admin.receipts()) == 2 + len(preload))
+        admin.publish("2")
+        eventually(lambda: admin.receipts() == [(2, "")] * (2 + len(preload)))
+        for _ in range(20):
+            with urlopen(f"http://{address}/settings", timeout=LONG) as response:
+                assert response.read().endswith(b" 2")
+
+
+def test_celery_tasks_have_the_version_that_the_status_shows(admin, tmp_path):
+    admin.publish("1")
+    (broker := tmp_path / "broker").mkdir()
+    # Without fork support in gRPC, the guide prescribes threads.
+    options = ["-c", 2, "-P", "threads" if OLD else "prefork", "--without-mingle", "--without-gossip"]
+    celery, rows = ["-m", "celery", "--workdir", PROGRAMS, "-A", "tasks"], 1 if OLD else 3
+    with python(*celery, "worker", *options, BROKER=str(broker), C_FORCE_ROOT="1"):
+        eventually(lambda: len(admin.receipts()) == rows)
+        admin.publish("2")
+        eventually(lambda: admin.receipts() == [(2, "")] * rows)
+        with python(*celery, "call", "report", "--args", f'["{tmp_path}/result"]', BROKER=str(broker)) as call:
+            assert call.wait(LONG) == 0
+        assert eventually(lambda: (tmp_path / "result").exists() and (tmp_path / "result").read_text()) == "2"
+
+
+def test_uvicorn_stays_registered_until_its_last_worker_exits(admin):
+    def workers():
+        return {int(entry.key.removeprefix(b"workers/")) for entry in admin.client.scan("workers/")}
+
+    options = ["--app-dir", PROGRAMS, "--port", 0, "--workers", 2, "--lifespan", "on", "lifespan:application"]
+    with python("-m", "uvicorn", *options, *([] if OLD else ["--timeout-worker-healthcheck", LONG])) as server:
+        eventually(lambda: len(workers()) == 2)
+        created = admin.registered()[0].create_revision
+        os.kill(stopped := max(workers()), signal.SIGTERM)
+        eventually(lambda: stopped not in workers())
+        assert admin.registered()[0].create_revision == created
+        eventually(lambda: OLD or len(workers()) == 2)  # The old uvicorn does not replace a worker.
+        server.terminate()
+        server.wait(LONG)
+    assert not admin.registered()

@@ -46,8 +46,9 @@ def test_an_operators_drain_outlasts_a_new_registration(proxied, admin):
     assert eventually(admin.registered)[0].instance.draining
 
 
-def test_closing_leaves_a_successor_registered(client, admin):
+def test_closing_leaves_a_successor_on_another_host_registered(client, admin, monkeypatch, tmp_path):
     first = register(client)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     register(admin.client)
     before = admin.registered()[0].mod_revision
     first.drain(0)
@@ -106,3 +107,14 @@ def test_start_during_an_outage(proxied, proxy, admin, tmp_path, monkeypatch):
     assert instances.pick().id == "old"
     proxy.heal()
     eventually(lambda: [instance.id for instance in instances.current] == ["new"])
+
+
+def test_workers_share_a_registration_until_the_last_one_leaves(admin):
+    with Client() as one, Client() as other:
+        first, second = register(one, version="1"), register(other, version="2")
+        second.drain(0)
+        eventually(
+            lambda: [(each.instance.version, each.instance.draining) for each in admin.registered()] == [("1", False)]
+        )
+        assert not first.stale
+    assert not admin.registered()

@@ -6,9 +6,12 @@ from typing import TYPE_CHECKING
 __version__ = "0.4.0"
 __all__ = [
     "Client",
+    "CompactedError",
     "Compare",
     "Config",
+    "ConfigSnapshot",
     "ConfigVersion",
+    "Configs",
     "Delete",
     "Entry",
     "Event",
@@ -16,20 +19,45 @@ __all__ = [
     "Get",
     "Instance",
     "Instances",
+    "InvalidArgumentError",
     "Leader",
+    "Leadership",
     "Lease",
+    "LeaseLostError",
     "Lock",
+    "LockLostError",
+    "NotFoundError",
+    "OutcomeUnknownError",
+    "PermissionDeniedError",
     "Put",
+    "QuotaError",
     "Registration",
     "Snapshot",
     "StoreError",
     "TxnResult",
+    "UnauthenticatedError",
+    "UnavailableError",
     "Updates",
+    "WaitTimeoutError",
 ]
 
 if TYPE_CHECKING:
-    from ._blocking import Client, Config, Instances, Lease, Lock, Registration, Updates
-    from ._errors import StoreError
+    from ._blocking import Client, Config, Configs, Instances, Leadership, Lease, Lock, Registration, Updates
+    from ._entries import ConfigSnapshot
+    from ._errors import (
+        CompactedError,
+        InvalidArgumentError,
+        LeaseLostError,
+        LockLostError,
+        NotFoundError,
+        OutcomeUnknownError,
+        PermissionDeniedError,
+        QuotaError,
+        StoreError,
+        UnauthenticatedError,
+        UnavailableError,
+        WaitTimeoutError,
+    )
     from ._values import (
         Compare,
         ConfigVersion,
@@ -48,7 +76,7 @@ else:
     # Every pytest run imports this package for its plugin, so gRPC is loaded only when a name needs it.
     def __getattr__(name):
         if name in __all__:
-            for source in ("._errors", "._values", "._blocking"):
+            for source in ("._errors", "._values", "._blocking", "._entries"):
                 if value := getattr(importlib.import_module(source, __name__), name, None):
                     globals()[name] = value
                     return value

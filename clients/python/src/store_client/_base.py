@@ -4,6 +4,8 @@ from collections.abc import Sequence
 
 from . import _process
 from ._config import ConfigSubscriber
+from ._election import Election
+from ._entries import ConfigSnapshot, EntrySubscriber, SetSubscriber
 from ._errors import StoreError, client_closed
 from ._instances import ServiceSubscriber
 from ._lease import LeaseKeeper
@@ -55,7 +57,7 @@ class BaseClient:
                 if self._closed:
                     raise client_closed()
                 if process not in self._sessions:
-                    self._sessions[process] = Session(self._settings)
+                    self._sessions[process] = Session(self._settings, self._session)
         return self._sessions[process]
 
     def _start_closing(self) -> Session | None:
@@ -88,6 +90,12 @@ class BaseHandle:
         self._resource.check_process()
         return self._resource.ended
 
+    def _leaving(self, failed: bool) -> None:
+        """Runs before the close at the end of a block. `failed` tells whether an exception is propagating."""
+
+    def _left(self, failed: bool) -> None:
+        """Runs after that close."""
+
     def __repr__(self) -> str:
         return f"<{type(self).__name__}: {self._resource.description}>"
 
@@ -103,7 +111,20 @@ class BaseLease(BaseHandle):
     @property
     def valid(self) -> bool:
         """False after a loss or a close, and as soon as the TTL has passed without a confirmed renewal."""
-        return self._resource.valid()
+        return self._resource.valid() and not self._resource.resigning
+
+    def _ended(self) -> bool:
+        return super()._ended() or self._resource.resigning
+
+    def _lost(self) -> bool:
+        return self.error is not None or self._resource.resigning
+
+    def _leaving(self, failed: bool) -> None:
+        self._resource.verifies = not failed
+
+    def _left(self, failed: bool) -> None:
+        if self.error and not failed and not self._resource.inherited:
+            raise self.error
 
 
 class BaseLock(BaseLease):
@@ -137,8 +158,27 @@ class BaseInstances(BaseHandle):
         return self._resource.pick()
 
 
-class BaseConfig(BaseHandle):
+class BaseLeadership(BaseHandle):
+    _resource: Election
+
+    @property
+    def leads(self) -> bool:
+        """Whether this process is the leader now."""
+        return self._resource.leads
+
+
+class BaseSubscription(BaseHandle):
     _resource: ConfigSubscriber
+
+    @property
+    def unresolved(self) -> StoreError | None:
+        """With `resolve`: why the newest version's placeholders have no values, so that `current` is outdated."""
+        self._resource.check_process()
+        return self._resource.unresolved
+
+
+class BaseConfig(BaseSubscription):
+    _resource: EntrySubscriber
 
     @property
     def current(self) -> ConfigVersion | None:
@@ -146,8 +186,13 @@ class BaseConfig(BaseHandle):
         self._resource.check_process()
         return self._resource.current
 
+
+class BaseConfigs(BaseSubscription):
+    _resource: SetSubscriber
+
     @property
-    def unresolved(self) -> StoreError | None:
-        """With `resolve`: why the newest version's placeholders have no values, so that `current` is outdated."""
+    def current(self) -> ConfigSnapshot | None:
+        """The last accepted snapshot; None if there is none."""
         self._resource.check_process()
-        return self._resource.unresolved
+        accepted = self._resource.accepted
+        return accepted.view if accepted else None

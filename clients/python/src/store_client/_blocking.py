@@ -8,8 +8,9 @@ import grpc
 from google.protobuf.empty_pb2 import Empty
 
 from . import _base, _config, _kv
-from ._config import ConfigSubscriber
 from ._connection import PING, open_channel
+from ._election import Election, on_thread
+from ._entries import ConfigSnapshot, EntrySubscriber, SetSubscriber
 from ._instances import ServiceSubscriber
 from ._lease import LeaseKeeper
 from ._listener import listener
@@ -40,7 +41,9 @@ class _Handle(_base.BaseHandle):
         return self
 
     def __exit__(self, *exception: object) -> None:
+        self._leaving(failed := any(exception[:1]))
         self.close()
+        self._left(failed)
 
 
 class Updates(_Handle, Generic[_T]):
@@ -68,22 +71,32 @@ class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
     _resource: ServiceSubscriber
 
 
-class Config(_base.BaseConfig, _Handle):
-    """A live configuration entry."""
-
+class _Lasting(_Handle):
     def wait_failed(self, timeout: float | None = None) -> bool:
         """Waits for a permanent failure, such as a revoked token. Returns False after a close or the timeout."""
         self._resource.changed.block(self._ended, timeout)
         return self.error is not None
 
 
+class Config(_base.BaseConfig, _Lasting):
+    """A live configuration entry."""
+
+
+class Configs(_base.BaseConfigs, _Lasting):
+    """Several live configuration entries."""
+
+
+class Leadership(_base.BaseLeadership, _Lasting):
+    """A part in an election. Closing it ends the work, and then resigns."""
+
+
 class Lease(_base.BaseLease, _Handle):
-    """A lease that renews itself until it is closed or lost."""
+    """A lease that renews itself until it is closed or lost. Leaving its block after a loss raises the `error`."""
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits for the loss and returns True. Returns False after a close or the timeout."""
         self._resource.changed.block(self._ended, timeout)
-        return self.error is not None
+        return self._lost()
 
 
 class Lock(_base.BaseLock, Lease):
@@ -117,19 +130,28 @@ def _open(handle: _H) -> _H:
 class Client(_base.BaseClient):
     """A blocking client. It is thread-safe, and also works in a forked child. Durations are in seconds."""
 
-    def get(self, key: str | bytes, *, timeout: float | None = None) -> Entry | None:
-        """Reads a key linearizably. Returns None if it does not exist."""
-        return _kv.get_result(self._session().call_blocking(_kv.GET, _kv.get_request(self._namespace, key), timeout))
+    def get(self, key: str | bytes, *, revision: int = 0, timeout: float | None = None) -> Entry | None:
+        """Reads a key linearizably, or at an earlier revision. Returns None if it does not exist."""
+        request = _kv.get_request(self._namespace, key, revision)
+        return _kv.get_result(self._session().call_blocking(_kv.GET, request, timeout))
 
-    def scan(self, prefix: str | bytes, *, timeout: float | None = None) -> Iterator[Entry]:
-        """Yields the keys with a prefix in order, all at one revision. The timeout applies to each page."""
-        continuation = b""
-        while True:
-            request = _kv.range_request(self._namespace, prefix, continuation)
-            response = self._session().call_blocking(_kv.RANGE, request, timeout)
-            yield from map(_kv.entry, response.result.entries)
-            if not (continuation := response.result.continuation):
-                return
+    def scan(
+        self,
+        prefix: str | bytes,
+        *,
+        start: str | bytes = b"",
+        end: str | bytes = b"",
+        limit: int | None = None,
+        revision: int = 0,
+        timeout: float | None = None,
+    ) -> Iterator[Entry]:
+        """Yields the keys with a prefix in order, all at one revision. The timeout applies to each page.
+
+        `start` is the first key, and `end` is the first key that is left out.
+        """
+        scan = _kv.Scan(self._namespace, prefix, (start, end), limit, revision)
+        while scan.request:
+            yield from scan.entries(self._session().call_blocking(_kv.RANGE, scan.request, timeout))
 
     def put(
         self,
@@ -185,6 +207,14 @@ class Client(_base.BaseClient):
     def campaign(self, name: str, value: str | bytes, *, ttl: float = 15, wait: float | None = None) -> Lock:
         """Waits to become the leader of an election, and publishes a value to its observers."""
         return _open(Lock(LockHolder(self._session(), name, value, ttl, wait)))
+
+    def lead(self, name: str, value: str | bytes, work: Callable[[Lock], object], *, ttl: float = 15) -> Leadership:
+        """Takes part in an election until the result is closed, and calls `work` whenever this process is elected.
+
+        The work runs on a background thread, and must return once `valid` of its lock is false or `wait_lost` returns
+        True, after a loss or a close. When it ends, the client resigns and campaigns again. Its exception is logged.
+        """
+        return _open(Leadership(Election(self._session(), name, value, ttl, on_thread(work, Lock))))
 
     def observe(self, name: str) -> Updates[Leader | None]:
         """Follows the leader of an election, which is None if there is none. A slow reader gets only the latest."""
@@ -243,6 +273,7 @@ class Client(_base.BaseClient):
         cache: FilePath | None = None,
         cache_secrets: bool = False,
         resolve: bool = False,
+        inherit: bool = True,
     ) -> Config:
         """Follows a configuration entry, and returns once its current state has been delivered.
 
@@ -251,11 +282,32 @@ class Client(_base.BaseClient):
         starts during an outage.
 
         With `resolve`, placeholders are replaced, and `apply` is also called when an entry that they use changes.
+        Unless `inherit` is false, the subscription continues in a forked child, which then calls `apply` too.
         """
         callback = listener(apply, None)
-        options = _config.Options(instance, labels, cache, cache_secrets, resolve)
-        subscriber = ConfigSubscriber(self._session(), group, name, callback, options)
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve, inherit)
+        subscriber = EntrySubscriber(self._session(), group, name, callback, options)
         return _open(Config(subscriber))
+
+    def configs(
+        self,
+        entries: Sequence[str],
+        apply: Callable[[ConfigSnapshot], object] | None = None,
+        *,
+        instance: str = "",
+        labels: Mapping[str, str] | None = None,
+        cache: FilePath | None = None,
+        cache_secrets: bool = False,
+        resolve: bool = False,
+        inherit: bool = True,
+    ) -> Configs:
+        """Like `config`, for several entries ("GROUP/NAME") and whole groups ("GROUP").
+
+        `apply` gets all of them at the start and after each publication, which it accepts or rejects as a whole.
+        """
+        callback = listener(apply, None)
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve, inherit)
+        return _open(Configs(SetSubscriber(self._session(), entries, callback, options)))
 
     def resolve_config(
         self, group: str, name: str, *, instance: str = "", labels: Mapping[str, str] | None = None

@@ -199,6 +199,7 @@ class _Retry:
     _connection: Connection | None = None
     _pinging = False
     _waiting = False
+    _claims = False
     _pinged: Connection | None = None
     _failures = 0
     _maybe_applied = False
@@ -266,7 +267,12 @@ class _Retry:
     def failed(self, error: StoreError) -> float:
         """Returns the delay before the next attempt, or raises the error of the call."""
         settings = self._calls.settings
-        self._failures += 1
+        self._claims = self._connection is not None and self._connection.forked
+        if self._claims:
+            self._calls.members.process.claim(self)
+        else:
+            self._calls.members.process.unclaim(self)
+            self._failures += 1
         self._pinged = None
         renewed = False
         if connection := self._connection:
@@ -303,5 +309,7 @@ class _Retry:
         return StoreError(code, message, last.details, unknown)
 
     def end(self) -> None:
+        if self._claims:
+            self._calls.members.process.unclaim(self)
         if self._method.write:
             self._calls.sequencer.end(self._request.operation)

@@ -37,6 +37,7 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
     """
 
     kind = "subscription"
+    inheritable = True
 
     def __init__(self, session: Session, service: str, cache: FilePath | None, caller: Caller) -> None:
         super().__init__(session, f"the subscription to service {service}", latest_only=True)
@@ -59,6 +60,11 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
         self._cache = None if cache is None else os.path.abspath(cache)
         self._unsaved: set[str] = set()
         self._saving: asyncio.Task[None] | None = None
+
+    def inherit(self, session: Session) -> None:
+        super().inherit(session)
+        self._random.seed()
+        self._states, self._parts, self._saving = {}, {}, None
 
     def pick(self) -> Instance:
         self.check_process()
@@ -194,10 +200,13 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
         return View(self._name, policy, states, self._caller), saved_policy is not None
 
     async def _fall_back(self, saved: View, has_policy: bool) -> None:
-        while not await self.changed.wait(lambda: self.ready, FALLBACK_SECONDS):
-            if has_policy or self._name in self._awaited:
-                self.warn("starts from its cache", "no member has responded")
+        def loading() -> bool:
+            return self.ready or not (has_policy or self._name in self._awaited)
+
+        while not self.ready:
+            if await self.falls_back(loading, FALLBACK_SECONDS):
                 self._publish(saved)
+            await self.changed.wait(lambda: self.ready, FALLBACK_SECONDS)
 
     async def _save(self) -> None:
         while self._unsaved and not self._awaited:

@@ -1,11 +1,13 @@
 """Builds the requests of the key-value service, and converts its responses."""
 
-from collections.abc import Sequence
+import sys
+from collections.abc import Iterator, Sequence
 
 from ._connection import Method
+from ._settings import check_range
 from ._values import Compare, Delete, Entry, Fence, Get, Put, TxnResult
 from .v1 import kv_pb2 as pb
-from .v1.common_pb2 import KeySelector, KeyValue, LockGuard
+from .v1.common_pb2 import KeySelector, KeySpan, KeyValue, LockGuard
 
 GET = Method("KV/Get", pb.GetResponse)
 RANGE = Method("KV/Range", pb.RangeResponse)
@@ -23,6 +25,7 @@ _OPERATORS = {
     ">": pb.Compare.OPERATOR_GREATER,
     ">=": pb.Compare.OPERATOR_GREATER_OR_EQUAL,
 }
+_MAX_PAGE_ENTRIES = 10_000
 _TARGETS = ("value", "version", "create_revision", "mod_revision", "lease")
 
 
@@ -42,16 +45,54 @@ def entry(found: KeyValue) -> Entry:
     return Entry(found.key, found.value, found.version, found.create_revision, found.mod_revision, found.lease_id)
 
 
-def get_request(namespace: str, key: str | bytes) -> pb.GetRequest:
-    return pb.GetRequest(namespace=namespace, key=to_bytes(key))
+def get_request(namespace: str, key: str | bytes, revision: int = 0) -> pb.GetRequest:
+    request = pb.GetRequest(namespace=namespace, key=to_bytes(key))
+    if revision:
+        request.revision = revision
+    return request
 
 
 def get_result(response: pb.GetResponse) -> Entry | None:
     return entry(response.entry) if response.HasField("entry") else None
 
 
-def range_request(namespace: str, prefix: str | bytes, continuation: bytes) -> pb.RangeRequest:
-    return pb.RangeRequest(namespace=namespace, range=pb.Range(keys=selector(prefix, True), continuation=continuation))
+class Scan:
+    """The pages of a scan. `request` is that of the next page, or None after the last."""
+
+    def __init__(
+        self,
+        namespace: str,
+        prefix: str | bytes,
+        bounds: tuple[str | bytes, str | bytes],
+        limit: int | None,
+        revision: int,
+    ) -> None:
+        if limit is not None:
+            check_range("limit", limit, 0, sys.maxsize)
+        self._remaining = sys.maxsize if limit is None else limit
+        keys = _span(to_bytes(prefix), *map(to_bytes, bounds))
+        read = pb.Range(keys=keys, limit=min(self._remaining, _MAX_PAGE_ENTRIES), revision=revision)
+        self.request = pb.RangeRequest(namespace=namespace, range=read) if keys and self._remaining else None
+
+    def entries(self, response: pb.RangeResponse) -> Iterator[Entry]:
+        found = response.result.entries[: self._remaining]
+        self._remaining -= len(found)
+        if self.request and self._remaining and response.result.continuation:
+            self.request.range.continuation = response.result.continuation
+        else:
+            self.request = None
+        return map(entry, found)
+
+
+def _span(prefix: bytes, start: bytes, end: bytes) -> KeySelector | None:
+    """Selects the keys with the prefix in an interval, whose empty ends are open. None if there can be no such key."""
+    if not start and not end:
+        return selector(prefix, True)
+    if stem := prefix.rstrip(b"\xff"):
+        after_prefix = stem[:-1] + bytes([stem[-1] + 1])
+        end = min(end, after_prefix) if end else after_prefix
+    start = max(start, prefix)
+    return None if end and end <= start else KeySelector(span=KeySpan(start=start, end=end))
 
 
 def put_request(namespace: str, key: str | bytes, value: str | bytes, lease: int, fence: Fence | None) -> pb.PutRequest:

@@ -20,6 +20,8 @@ _KEEP_ALIVE = Method("Lease/KeepAlive", pb.LeaseKeepAliveResponse)
 
 # The holder of a long lease must also learn soon that an operator or a restore has removed it.
 _MAX_INTERVAL_SECONDS = 5.0
+# This clock of Linux also runs while the machine is suspended. Some builds of Python lack the constant.
+_CLOCK_BOOTTIME = 7
 
 
 def renewal_interval(ttl: float) -> float:
@@ -33,7 +35,7 @@ def renewal_attempt(ttl: float) -> float:
 
 def _now() -> float:
     if sys.platform == "linux":
-        return time.clock_gettime(time.CLOCK_BOOTTIME)  # It also runs while the machine is suspended.
+        return time.clock_gettime(_CLOCK_BOOTTIME)
     else:
         return time.monotonic()
 
@@ -52,6 +54,8 @@ class LeaseKeeper(Resource):
         self.ttl = int(ttl * 1000) / 1000
         self._renewed_at = self._expires_at = 0.0
         self._renewal_error: StoreError | None = None
+        self.resigning = False  # An election loop asks its work to end.
+        self.verifies = False  # The close finds out whether the resource was held until then.
 
     def valid(self) -> bool:
         """Reads the clock, so it is also right when the process has just been paused."""
@@ -63,7 +67,7 @@ class LeaseKeeper(Resource):
     def end(self, error: Exception | None) -> None:
         if error and self.id and not self.ended:
             self.release_later()  # The cluster may still have the lease.
-        super().end(error)
+        super().end(self.lost(error) if isinstance(error, StoreError) else error)
 
     async def run(self) -> None:
         await self.grant()
@@ -123,8 +127,21 @@ class LeaseKeeper(Resource):
 
     def check_valid(self) -> None:
         if not self.valid():
-            cause = self._renewal_error or "no response"
-            raise StoreError("LEASE_NOT_FOUND", f"lease {self.id} was not renewed within its TTL ({cause})")
+            raise self._expired()
+
+    def _expired(self) -> StoreError:
+        cause = self._renewal_error or "no response"
+        return StoreError("LEASE_NOT_FOUND", f"lease {self.id} was not renewed within its TTL ({cause})")
+
+    async def shut_down(self) -> None:
+        self.verifies &= self.ready and not self.ended
+        if self.verifies and not self.valid():
+            self.end(self._expired())
+        await super().shut_down()
+
+    def lost(self, error: StoreError) -> StoreError:
+        """Returns the error for the application."""
+        return error
 
     async def release(self) -> None:
         try:
@@ -134,3 +151,5 @@ class LeaseKeeper(Resource):
         except StoreError as error:
             if error.code != "LEASE_NOT_FOUND":
                 raise
+            if self.verifies and not self.closed:
+                self.error = self.error or self.lost(error)

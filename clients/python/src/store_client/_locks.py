@@ -33,6 +33,8 @@ class LockHolder(LeaseKeeper):
     creating an entry later.
     """
 
+    released_at_exit = True
+
     def __init__(self, session: Session, name: str, value: str | bytes, ttl: float, wait: float | None) -> None:
         super().__init__(session, ttl)
         if wait is not None:
@@ -93,19 +95,30 @@ class LockHolder(LeaseKeeper):
     def can_retry(self, error: StoreError) -> bool:
         return super().can_retry(error) and (self.ended or self._in_time())
 
-    def end(self, error: Exception | None) -> None:
-        if isinstance(error, StoreError) and error.code == "LEASE_NOT_FOUND":
-            error = StoreError("LOCK_LOST", f"{error.message}; acquire {self.description} again")
-        super().end(error)
+    def lost(self, error: StoreError) -> StoreError:
+        if error.code != "LEASE_NOT_FOUND":
+            return error
+        return StoreError("LOCK_LOST", f"{error.message}; acquire {self.description} again")
+
+    async def release(self) -> None:
+        if self.verifies and not self.error and not self.closed:
+            try:  # An operator may have released the lock since the last renewal.
+                await self.session.call(_RENEW, self._renewal(), min(1, self.session.settings.timeout))
+            except StoreError as error:
+                if error.code in ("LOCK_NOT_HELD", "LEASE_NOT_FOUND"):
+                    self.error = self.lost(error)
+        await super().release()
 
     async def renew(self) -> float:
         if not self.token:
             return await super().renew()
         # Unlike a keepalive, this fails if an operator has released the lock and left its lease.
-        request = pb.RenewLockRequest(
+        return (await self.call_renewal(_RENEW, self._renewal())).ttl_ms / 1000
+
+    def _renewal(self) -> pb.RenewLockRequest:
+        return pb.RenewLockRequest(
             namespace=self.namespace, name=self.name, owner=self._owner, lease_id=self.id, token=self.token
         )
-        return (await self.call_renewal(_RENEW, request)).ttl_ms / 1000
 
 
 class Observer(Feed[Leader | None]):

@@ -103,6 +103,7 @@ class Members:
         with self.process.lock:
             if self.closed or self.process.exiting:
                 raise client_closed()
+            self.process.check_usable()
             connection = Connection(self.process, self.settings, self._addresses[endpoint], long_lived)
             self.connections = {connection, *(other for other in self.connections if not other.retired)}
             self._on_connect()

@@ -5,7 +5,10 @@ deadlock while it holds the GIL, where no timeout helps. Before a fork, the clie
 waits until gRPC is idle. If that cannot be confirmed, the child refuses to enter gRPC at all.
 
 The parent reconnects as after any lost connection: calls are retried with their operation ids, and streams resume. The
-child starts with a new Process, and so with new sessions.
+child starts with a new Process, and so with new sessions, in which the parent's subscriptions continue.
+
+Continuous forks would leave the parent no time to reconnect. A call or a stream that a fork has interrupted therefore
+holds a claim, and the next fork waits for it.
 """
 
 import atexit
@@ -14,12 +17,31 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
+from typing import Protocol
 
 import grpc
 
+from ._forks import Descriptor, Family
+from ._threads import Signal
+
 _TASKS = Path("/proc/self/task")
 _IDLE_TIMEOUT_SECONDS = 5.0
+_CLAIM_SECONDS = 5.0
+_EXIT_SECONDS = 3.0
+
+
+class ProcessSession(Protocol):
+    """The part of a client's session that forks and the exit need."""
+
+    def reporting(self) -> list[object]:
+        """The subscriptions that a child must add to the rollout status."""
+
+    def continue_in_child(self) -> None: ...
+
+    def release_at_exit(self) -> Callable[[float], object]:
+        """Starts to release the locks and instances, and returns a function that waits for some seconds."""
 
 
 class Process:
@@ -28,13 +50,22 @@ class Process:
     def __init__(self, parent: "Process | None" = None) -> None:
         # Keeps the parent's sessions reachable, so that their finalizers do not run in the child.
         self._parent = parent
-        self.sessions: set[object] = set()
+        self.sessions: set[ProcessSession] = set()
+        self.family: Family = Family()
+        if parent:
+            self.family = Family(parent.family, [one for session in parent.sessions for one in session.reporting()])
+        # A child closes these, so that it holds none of its parent's file locks.
+        self.private_files: set[Descriptor] = set()
+        # The thread of each claim. A fork cannot wait for the event loop that it runs on.
+        self._claims: dict[object, int] = {}
+        self._claims_changed = Signal()
+        self._ignore_claims_until = 0.0
+        self._exit_hooked = False
         # Held to open a connection or to start a thread, and for the whole of a fork.
         self.lock = threading.RLock()
         self.connection_closers: set[Callable[[bool], None]] = set()
-        # Each is called at the next fork, to warn about something that the child does not inherit.
-        self.fork_warnings: set[Callable[[], None]] = set()
-        self.exiting = False
+        self.ending = False  # The process is releasing its locks and instances.
+        self.exiting = False  # It has done so, and opens no more connections.
         self._threads: set[threading.Thread] = set()
         self._hooked: bool = parent is not None and parent._hooked
         # Why gRPC is unusable in this process, and in its next child; empty if it is usable.
@@ -58,7 +89,7 @@ class Process:
         # With GRPC_ENABLE_FORK_SUPPORT=1, the first channel registers a hook that pauses the threads which closing a
         # channel needs. Later hooks run first, so this one is registered only now.
         if not self._hooked and hasattr(os, "register_at_fork"):
-            os.register_at_fork(before=lambda: current.prepare_fork(), after_in_parent=lambda: current.lock.release())
+            os.register_at_fork(before=lambda: current.prepare_fork(), after_in_parent=lambda: current.finish_fork())
         self._hooked = True
 
     def start_thread(self, function: Callable[[], None]) -> None:
@@ -70,24 +101,62 @@ class Process:
             finally:
                 self._threads.discard(threading.current_thread())
 
+        if not can_start_threads():
+            return function()
         with self.lock:
             if not self.exiting:
                 thread = threading.Thread(target=run, name="store-grpc", daemon=True)
                 self._threads.add(thread)
                 thread.start()
 
+    def hook_exit(self) -> None:
+        if not self._exit_hooked:
+            self._exit_hooked = True
+            _hook_multiprocessing()
+
+    def claim(self, claimant: object) -> None:
+        self._claims[claimant] = threading.get_ident()
+
+    def unclaim(self, claimant: object) -> None:
+        if self._claims.pop(claimant, None):
+            self._claims_changed.notify()
+
+    def _await_claims(self) -> None:
+        started, own = time.monotonic(), {threading.get_ident()}
+        if started >= self._ignore_claims_until:
+            self._claims_changed.block(lambda: own.issuperset(self._claims.copy().values()), _CLAIM_SECONDS)
+        if time.monotonic() - started > 1:  # Store is probably down, and the application must still make progress.
+            self._ignore_claims_until = time.monotonic() + 1
+
     def prepare_fork(self) -> None:
-        self.lock.acquire()
-        for warn in self.fork_warnings.copy():
-            self.fork_warnings.discard(warn)
-            warn()
+        try:
+            self._await_claims()
+        finally:  # Python ignores an exception such as KeyboardInterrupt here, and forks.
+            self.lock.acquire()
+            self._quiesce()
+
+    def _quiesce(self) -> None:
+        if any(session.reporting() for session in self.sessions.copy()):
+            self.family.before_fork()
         if not self._obstacle:
             self._child_obstacle = "gRPC was still busy at the fork"
             self._disconnect()
             if not _TASKS.is_dir() or _becomes_idle():
                 self._child_obstacle = _missing_fork_support()
 
+    def finish_fork(self) -> None:
+        self.family.after_fork()
+        self.lock.release()
+
+    def release_at_exit(self) -> None:
+        self.ending = True
+        deadline = time.monotonic() + _EXIT_SECONDS
+        for wait in [session.release_at_exit() for session in self.sessions.copy()]:
+            wait(deadline - time.monotonic())
+
     def prepare_exit(self) -> None:
+        with suppress(KeyboardInterrupt):
+            self.release_at_exit()
         with self.lock:
             self.exiting = True
             self._disconnect()
@@ -99,6 +168,17 @@ class Process:
         for thread in self._threads.copy():
             if thread.is_alive():
                 thread.join(max(0, deadline - time.monotonic()))
+
+
+def can_start_threads() -> bool:
+    """Python 3.12.0 to 3.12.2 start no thread once the main thread has ended, as in an atexit function."""
+    return not (3, 12) <= sys.version_info < (3, 12, 3) or threading.main_thread().is_alive()
+
+
+def _hook_multiprocessing() -> None:
+    """A child of multiprocessing may exit without running the atexit functions."""
+    if (util := sys.modules.get("multiprocessing.util")) and sys.modules["multiprocessing"].parent_process():
+        util.Finalize(None, current.release_at_exit, exitpriority=-100)
 
 
 def _missing_fork_support() -> str:
@@ -135,7 +215,11 @@ def _is_idle() -> bool:
 
 def _in_child() -> None:
     global current
-    current = Process(current)
+    parent, current = current, Process(current)
+    for file in parent.private_files:
+        file.close()
+    for session in parent.sessions:
+        session.continue_in_child()
 
 
 current = Process()

@@ -2,7 +2,6 @@
 
 import asyncio
 import math
-import os
 import socket
 import time
 from collections.abc import Mapping, Sequence
@@ -13,6 +12,7 @@ from ._lease import renewal_attempt, renewal_interval
 from ._retries import backoff, is_transient
 from ._session import Resource, Session
 from ._settings import DAY, check_range
+from ._sharing import Share
 from .v1 import discovery_pb2 as pb
 
 _REGISTER = Method("Discovery/Register", pb.RegisterResponse, write=True)
@@ -62,25 +62,32 @@ class Registrar(Resource):
     """Keeps an instance registered.
 
     Every request names this registration. It therefore affects neither a process that has since registered the same
-    instance, nor an operator's drain.
+    instance, nor an operator's drain. Processes of one host that register the same instance share a registration.
     """
+
+    released_at_exit = True
 
     def __init__(self, session: Session, instance: pb.Instance, required: bool) -> None:
         super().__init__(session, f"instance {instance.id} of {instance.service}")
         self._instance = instance
         self._required = required
-        self._ref = pb.InstanceRef(
-            service=instance.service, node=instance.node, id=instance.id, registration=os.urandom(16).hex()
-        )
+        self._ref = pb.InstanceRef(service=instance.service, node=instance.node, id=instance.id)
+        cluster = ",".join(sorted(session.settings.endpoints))
+        self._share = Share(session.process, cluster, self.namespace, instance.service, instance.node, instance.id)
+        self._description = instance.SerializeToString(deterministic=True)
+        self._outdated = False  # The cluster may have the description of a worker that has left.
         self._ttl = instance.ttl_ms / 1000
         self._attempt = renewal_attempt(self._ttl)
         # Orders a drain and a repeated registration, which could otherwise undo it.
         self._writing = asyncio.Lock()
         self._registered = False
+        self._left = False  # It is being drained, and other workers keep the instance.
         # The number of registration requests that may still reach the cluster.
         self._unsettled = 0
 
     async def run(self) -> None:
+        await self._share.join()
+        self._ref.registration = self._share.id
         # The lease may start now, however late the response comes.
         sent = time.monotonic()
         try:
@@ -107,7 +114,10 @@ class Registrar(Resource):
                 due = time.monotonic() + backoff(failures, min(2, self._attempt))
 
     async def _heartbeat(self) -> None:
-        if self._registered:
+        if self._left:
+            return
+        self._outdated |= self._share.was_left(self._description)
+        if self._registered and not self._outdated:
             request = pb.HeartbeatRequest(namespace=self.namespace, refs=[self._ref])
             response = await self.session.renew(_HEARTBEAT, request, self._attempt, self._max_wait)
             # An instance that another process has replaced is left alone, until that process has gone too.
@@ -136,7 +146,7 @@ class Registrar(Resource):
                     self._unsettled -= 1
                 raise
             self._unsettled -= 1
-            self._registered = True
+            self._registered, self._outdated = True, False
             self._confirm(True)
 
     def drain(self, seconds: float) -> None:
@@ -146,11 +156,13 @@ class Registrar(Resource):
             self.session.submit(lambda: self._drain(seconds))
 
     async def _drain(self, seconds: float) -> None:
-        self._instance.draining = True
+        self._left = not self._share.leave(self._description)
+        self._instance.draining = not self._left
         try:
             async with self._writing:
-                request = pb.UpdateInstanceRequest(namespace=self.namespace, ref=self._ref, draining=True)
-                await self.session.call(_UPDATE, request)
+                if not self._left:
+                    request = pb.UpdateInstanceRequest(namespace=self.namespace, ref=self._ref, draining=True)
+                    await self.session.call(_UPDATE, request)
         except StoreError as error:
             if error.code != "INSTANCE_NOT_FOUND":
                 self.warn("could not be drained", error)
@@ -158,8 +170,10 @@ class Registrar(Resource):
         await self.shut_down()
 
     async def release(self) -> None:
+        if not self._share.leave(self._description):
+            return
         # A registration in flight may overtake the first request. That request acknowledges its sequence number, so
         # it cannot also overtake the second, unless an older write is in flight. In that case the instance expires.
-        for _ in range(2 if self._unsettled else int(self._registered)):
+        for _ in range(2 if self._unsettled else int(self._registered or self._share.joined_others)):
             request = pb.DeregisterRequest(namespace=self.namespace, ref=self._ref)
             await self.session.call(_DEREGISTER, request, max_wait=self.release_wait)

@@ -13,6 +13,7 @@ import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
+from functools import partial
 from typing import Any, Generic, TypeVar
 
 from . import _process
@@ -31,13 +32,19 @@ _MAX_RESOURCES = 2000
 _MOVE_SECONDS = 2.0
 # How long the client tries to remove a lease or an instance that it gave up during an outage.
 _RELEASE_SECONDS = 600.0
+# A forked child subscribes only after this time, so that the short-lived workers of a pool never do.
+_CHILD_DELAY_SECONDS = 1.0
+# For this long after a start from the cache, further subscriptions do not wait for the cluster again.
+_OUTAGE_SECONDS = 10.0
 
 
 class Session(Calls):
     """The state of a client in one process: its client id, connections and resources. Thread-safe."""
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, in_child: Callable[[], "Session"]) -> None:
         super().__init__(settings, self._start_monitor)
+        self._in_child = in_child
+        self.fell_back_at = -math.inf
         self.process = self.members.process
         self.subscriptions = Subscriptions(self)
         self.resources: set[Resource] = set()
@@ -46,14 +53,17 @@ class Session(Calls):
         # These change only under the process's lock. No resource is added once the session is closing.
         self._closing = self._monitored = False
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._tasks: set[asyncio.Task[None]] = set()
+        self._tasks: set[asyncio.Task[Any]] = set()
 
     def _start_monitor(self) -> None:
-        if not self._monitored:
+        if not self._monitored and _process.can_start_threads():
             self._monitored = True
             self.submit(Monitor(self.members).run)
 
     def open(self, resource: "Resource") -> None:
+        self.process.check_usable()
+        if resource.released_at_exit:
+            self.process.hook_exit()
         with self.process.lock:
             if self._closing:
                 raise client_closed()
@@ -61,6 +71,39 @@ class Session(Calls):
                 raise StoreError("TOO_LARGE", f"this client has {_MAX_RESOURCES} open resources; close unused ones")
             self.resources.add(resource)
             self.submit(resource.main)
+
+    def _inheritable(self) -> "list[Resource]":
+        return [one for one in self.resources.copy() if one.inheritable and one.ready and not one.ended]
+
+    def reporting(self) -> list[object]:
+        return [one for one in self._inheritable() if one.reports]
+
+    def continue_in_child(self) -> None:
+        """Runs right after a fork. If the child cannot use gRPC, the subscriptions remain the parent's."""
+        if resources := self._inheritable():
+            with suppress(RuntimeError, StoreError):
+                session = self._in_child()
+                timer = threading.Timer(_CHILD_DELAY_SECONDS * jitter.uniform(1, 1.25), session._resume, [resources])
+                timer.name, timer.daemon = "store-child", True
+                for resource in resources:
+                    resource.inherit(session)
+                session.resources.update(resources)
+                session.process.sessions.add(session)
+                timer.start()
+
+    def _resume(self, resources: "list[Resource]") -> None:
+        for resource in resources:
+            try:
+                self.process.check_usable()
+                self.submit(resource.main)
+            except RuntimeError as error:  # gevent has patched the child.
+                resource.end(error)
+
+    def release_at_exit(self) -> Callable[[float], object]:
+        resources = [resource for resource in self.resources.copy() if resource.released_at_exit]
+        for resource in resources:
+            resource.close()
+        return partial(self.changed.block, lambda: all(resource.is_closed() for resource in resources))
 
     def submit(self, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         """Starts a task on the private loop, from any thread."""
@@ -74,7 +117,7 @@ class Session(Calls):
         with suppress(RuntimeError):  # The loop is closed only after all resources.
             self._loop.call_soon_threadsafe(lambda: self.spawn(work()))
 
-    def spawn(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+    def spawn(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
         task = asyncio.create_task(work)
         self._tasks.add(task)  # The loop has only a weak reference.
         task.add_done_callback(self._tasks.discard)
@@ -99,7 +142,11 @@ class Session(Calls):
         with self.process.lock:
             if not self._closing:
                 self._closing = True
-                self.submit(self._close)
+                if self._loop or _process.can_start_threads():
+                    self.submit(self._close)
+                else:
+                    self.members.close()
+                    self.closed = True
 
     async def _close(self) -> None:
         await asyncio.gather(*(resource.shut_down() for resource in self.resources.copy()), return_exceptions=True)
@@ -110,6 +157,9 @@ class Resource:
     """A background activity. Its flags only ever change from false to true."""
 
     kind: Kind = "watch"  # The column of the table of retries that applies once the resource is established.
+    inheritable = False  # It continues in a forked child.
+    reports = False  # It is inheritable, and in the rollout status.
+    released_at_exit = False
 
     def __init__(self, session: Session, description: str) -> None:
         self.session = session
@@ -127,6 +177,12 @@ class Resource:
         self._established = False
         self._interruption: StoreError | None = None
         self._releasing: asyncio.Task[None] | None = None
+        self._claims, self._claimed_at = False, -math.inf
+
+    def inherit(self, session: Session) -> None:
+        """Prepares a forked child's copy for another `run`. The fork may have interrupted the parent anywhere."""
+        self.session, self.changed, self._tasks, self._claims = session, Signal(), set(), False
+        self.stale_at = min(self.stale_at, time.monotonic() + _CHILD_DELAY_SECONDS + _MOVE_SECONDS)
 
     async def run(self) -> None:
         """Sets the resource up, calls `set_ready`, and maintains it until it is cancelled."""
@@ -158,6 +214,7 @@ class Resource:
 
     def close(self) -> None:
         """Starts to close the resource, from any thread. A forked child leaves the parent's resource alone."""
+        _process.current.family.reported(self)
         if not self.is_closed():
             self.session.submit(self.shut_down)
 
@@ -214,7 +271,9 @@ class Resource:
             self.release_later()
         finally:
             self.session.resources.discard(self)
+            self.session.process.family.reported(self)
             self.closed = True
+            self.session.changed.notify()
             self.changed.notify()
 
     def release_later(self) -> None:
@@ -246,7 +305,21 @@ class Resource:
         self._established = True
         self._interruption = None
         if current:
-            self.stale_at = math.inf
+            self.stale_at, self.session.fell_back_at = math.inf, -math.inf
+        if self._claims:  # The stream gets a moment for its messages.
+            self._claims = False
+            asyncio.get_running_loop().call_later(0.25, self.session.process.unclaim, self)
+
+    async def falls_back(self, loaded: Callable[[], object], seconds: float) -> bool:
+        """Waits for the first state from a member, and returns whether the resource must start from its cache."""
+        if await self.changed.wait(
+            loaded, 0 if time.monotonic() < self.session.fell_back_at + _OUTAGE_SECONDS else seconds
+        ):
+            return False
+        self.warn("starts from its cache", "no member has responded")
+        self.session.fell_back_at = time.monotonic()
+        self._established = True
+        return True
 
     async def keep_streaming(self, stream: Callable[[], Awaitable[object]], extra_seconds: float = 0) -> None:
         """The one loop that reopens streams and lock waits. It runs one after another, until one returns True.
@@ -264,9 +337,13 @@ class Resource:
                     self.stale_at = -math.inf
                 except MovedError:
                     self.stale_at = min(self.stale_at, time.monotonic() + _MOVE_SECONDS)
+                    if time.monotonic() > self._claimed_at + 1:  # Forks keep a stream down for a second at most.
+                        self._claims, self._claimed_at = True, time.monotonic()
+                        self.session.process.claim(self)
                     await asyncio.sleep(backoff(0, 1))
                 except StoreError as error:
                     self.stale_at = -math.inf
+                    self.session.process.unclaim(self)
                     if not self.can_retry(error):
                         raise
                     # A stream that fails right after its start must still back off.
@@ -277,6 +354,7 @@ class Resource:
                     failures += 1
         finally:
             timer.cancel()
+            self.session.process.unclaim(self)
 
     def _interrupted(self, error: StoreError, failures: int) -> None:
         if not is_transient(error) and error.code != getattr(self._interruption, "code", None):

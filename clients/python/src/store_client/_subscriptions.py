@@ -49,8 +49,11 @@ class Subscription:
         self._error: Exception | None = None
         stream.subscriptions[number] = self
 
+    def is_open(self) -> bool:
+        return not self._ended.is_set()
+
     def send(self, command: pb.SubscriptionCommand) -> None:
-        if not self._ended.is_set():
+        if self.is_open():
             command.id = self._id
             self._stream.requests.put(pb.SubscribeRequest(commands=[command]).SerializeToString())
 

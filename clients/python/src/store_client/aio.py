@@ -1,7 +1,7 @@
 """The asyncio interface. It has the features of `store_client.Client`, and uses the same values and errors."""
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Generic, TypeVar, cast
 
@@ -9,8 +9,9 @@ import grpc.aio
 from google.protobuf.empty_pb2 import Empty
 
 from . import _base, _config, _kv
-from ._config import ConfigSubscriber
 from ._connection import PING, open_channel
+from ._election import Election, on_loop
+from ._entries import ConfigSnapshot, EntrySubscriber, SetSubscriber
 from ._instances import ServiceSubscriber
 from ._lease import LeaseKeeper
 from ._listener import listener
@@ -22,7 +23,18 @@ from ._settings import FilePath
 from ._values import Compare, ConfigVersion, Entry, Event, Fence, Instance, Leader, Snapshot, TxnResult
 from ._watch import Watcher
 
-__all__ = ["Client", "Config", "Instances", "Lease", "Lock", "Opening", "Registration", "Updates"]
+__all__ = [
+    "Client",
+    "Config",
+    "Configs",
+    "Instances",
+    "Leadership",
+    "Lease",
+    "Lock",
+    "Opening",
+    "Registration",
+    "Updates",
+]
 
 _T = TypeVar("_T")
 _H = TypeVar("_H", bound="_Handle")
@@ -38,7 +50,9 @@ class _Handle(_base.BaseHandle):
         return self
 
     async def __aexit__(self, *exception: object) -> None:
+        self._leaving(failed := any(exception[:1]))
         await self.close()
+        self._left(failed)
 
 
 class Updates(_Handle, Generic[_T]):
@@ -66,22 +80,32 @@ class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
     _resource: ServiceSubscriber
 
 
-class Config(_base.BaseConfig, _Handle):
-    """A live configuration entry."""
-
+class _Lasting(_Handle):
     async def wait_failed(self, timeout: float | None = None) -> bool:
         """Waits for a permanent failure, such as a revoked token. Returns False after a close or the timeout."""
         await self._resource.changed.wait(self._ended, timeout)
         return self.error is not None
 
 
+class Config(_base.BaseConfig, _Lasting):
+    """A live configuration entry."""
+
+
+class Configs(_base.BaseConfigs, _Lasting):
+    """Several live configuration entries."""
+
+
+class Leadership(_base.BaseLeadership, _Lasting):
+    """A part in an election. Closing it ends the work, and then resigns."""
+
+
 class Lease(_base.BaseLease, _Handle):
-    """A lease that renews itself until it is closed or lost."""
+    """A lease that renews itself until it is closed or lost. Leaving its block after a loss raises the `error`."""
 
     async def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits for the loss and returns True. Returns False after a close or the timeout."""
         await self._resource.changed.wait(self._ended, timeout)
-        return self.error is not None
+        return self._lost()
 
 
 class Lock(_base.BaseLock, Lease):
@@ -136,26 +160,35 @@ class Opening(Coroutine[Any, Any, _H]):
         return await self._coroutine
 
     async def __aexit__(self, *exception: object) -> None:
-        await self._handle.close()
+        await self._handle.__aexit__(*exception)
 
 
 class Client(_base.BaseClient):
     """An asyncio client. It works on any event loop, and also in a forked child. Durations are in seconds."""
 
-    async def get(self, key: str | bytes, *, timeout: float | None = None) -> Entry | None:
-        """Reads a key linearizably. Returns None if it does not exist."""
-        return _kv.get_result(await self._session().call(_kv.GET, _kv.get_request(self._namespace, key), timeout))
+    async def get(self, key: str | bytes, *, revision: int = 0, timeout: float | None = None) -> Entry | None:
+        """Reads a key linearizably, or at an earlier revision. Returns None if it does not exist."""
+        request = _kv.get_request(self._namespace, key, revision)
+        return _kv.get_result(await self._session().call(_kv.GET, request, timeout))
 
-    async def scan(self, prefix: str | bytes, *, timeout: float | None = None) -> AsyncIterator[Entry]:
-        """Yields the keys with a prefix in order, all at one revision. The timeout applies to each page."""
-        continuation = b""
-        while True:
-            request = _kv.range_request(self._namespace, prefix, continuation)
-            response = await self._session().call(_kv.RANGE, request, timeout)
-            for found in response.result.entries:
-                yield _kv.entry(found)
-            if not (continuation := response.result.continuation):
-                return
+    async def scan(
+        self,
+        prefix: str | bytes,
+        *,
+        start: str | bytes = b"",
+        end: str | bytes = b"",
+        limit: int | None = None,
+        revision: int = 0,
+        timeout: float | None = None,
+    ) -> AsyncIterator[Entry]:
+        """Yields the keys with a prefix in order, all at one revision. The timeout applies to each page.
+
+        `start` is the first key, and `end` is the first key that is left out.
+        """
+        scan = _kv.Scan(self._namespace, prefix, (start, end), limit, revision)
+        while scan.request:
+            for entry in scan.entries(await self._session().call(_kv.RANGE, scan.request, timeout)):
+                yield entry
 
     async def put(
         self,
@@ -211,6 +244,16 @@ class Client(_base.BaseClient):
     def campaign(self, name: str, value: str | bytes, *, ttl: float = 15, wait: float | None = None) -> Opening[Lock]:
         """Waits to become the leader of an election, and publishes a value to its observers."""
         return Opening(Lock(LockHolder(self._session(), name, value, ttl, wait)))
+
+    def lead(
+        self, name: str, value: str | bytes, work: Callable[[Lock], Awaitable[object]], *, ttl: float = 15
+    ) -> Opening[Leadership]:
+        """Takes part in an election until the result is closed, and awaits `work` whenever this process is elected.
+
+        The work runs on the caller's event loop, and is cancelled after a loss or a close. When it ends, the client
+        resigns and campaigns again. Its exception is logged.
+        """
+        return Opening(Leadership(Election(self._session(), name, value, ttl, on_loop(work, Lock))))
 
     def observe(self, name: str) -> Opening[Updates[Leader | None]]:
         """Follows the leader of an election, which is None if there is none. A slow reader gets only the latest."""
@@ -269,6 +312,7 @@ class Client(_base.BaseClient):
         cache: FilePath | None = None,
         cache_secrets: bool = False,
         resolve: bool = False,
+        inherit: bool = True,
     ) -> Opening[Config]:
         """Follows a configuration entry, and returns once its current state has been delivered.
 
@@ -277,11 +321,32 @@ class Client(_base.BaseClient):
         rules select by `instance` and `labels`. With a `cache` directory, the subscription starts during an outage.
 
         With `resolve`, placeholders are replaced, and `apply` is also called when an entry that they use changes.
+        Unless `inherit` is false, the subscription continues in a forked child, which then calls `apply` too.
         """
         callback = listener(apply, asyncio.get_running_loop())
-        options = _config.Options(instance, labels, cache, cache_secrets, resolve)
-        subscriber = ConfigSubscriber(self._session(), group, name, callback, options)
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve, inherit)
+        subscriber = EntrySubscriber(self._session(), group, name, callback, options)
         return Opening(Config(subscriber))
+
+    def configs(
+        self,
+        entries: Sequence[str],
+        apply: Callable[[ConfigSnapshot], object] | None = None,
+        *,
+        instance: str = "",
+        labels: Mapping[str, str] | None = None,
+        cache: FilePath | None = None,
+        cache_secrets: bool = False,
+        resolve: bool = False,
+        inherit: bool = True,
+    ) -> Opening[Configs]:
+        """Like `config`, for several entries ("GROUP/NAME") and whole groups ("GROUP").
+
+        `apply` gets all of them at the start and after each publication, which it accepts or rejects as a whole.
+        """
+        callback = listener(apply, asyncio.get_running_loop())
+        options = _config.Options(instance, labels, cache, cache_secrets, resolve, inherit)
+        return Opening(Configs(SetSubscriber(self._session(), entries, callback, options)))
 
     async def resolve_config(
         self, group: str, name: str, *, instance: str = "", labels: Mapping[str, str] | None = None

@@ -5,13 +5,16 @@ import os
 from store_client import Client
 
 client = Client()
+settings = {}
 if os.environ["BEFORE_FORK"] == "used":
     client.put("imported", "")
-    config = client.config("g", "n")
+    config = client.config("g", "n", lambda version: settings.update(content=version.content), instance="i")
 
 
 def application(environ, start_response):
     start_response("200 OK", [])
+    if environ["PATH_INFO"] == "/settings":
+        return [f"{os.getpid()} {settings['content']}".encode()]
     try:
         client.put("requests", str(os.getpid()))
         with client.config("g", "n") as own:

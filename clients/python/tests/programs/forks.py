@@ -14,20 +14,24 @@ OLD = grpc.__version__.startswith("1.49.")
 raises = TestCase().assertRaisesRegex
 client, async_client = Client(), aio.Client()
 lock, watch, config = client.lock("l", ttl=90), client.watch("k"), client.config("g", "n")
+own = client.config("g", "n", inherit=False)
 registration = client.register("s", "127.0.0.1", 1, ttl=90)
 asyncio.run(async_client.get("k"))
 
 
 def child():
     assert not lock.valid
-    for use in (watch.next, lock.wait_lost, lambda: config.current):
+    for use in (watch.next, lock.wait_lost, lambda: own.current):
         with raises(RuntimeError, "parent process"):
             use()
     if SUPPORT == "0" or OLD:
         for use in (client.get, client.watch):
             with raises(RuntimeError, "make the first call after the fork"):
                 use("k")
+        with raises(RuntimeError, "parent process"):
+            print(config.current)
     else:
+        assert config.current is None
         # With the parent's client id, a write would count as the retry of another one.
         client.put("children", "", lease=client.lease(90).id)
         assert asyncio.run(async_client.get("children")).version == 1
