@@ -41,7 +41,9 @@ def route_targets(service: str, policy: TrafficPolicy) -> list[Target]:
     without conditions applies.
     """
     for route in policy.routes:
-        if not route.matches or any(match in (TrafficMatch(), TrafficMatch(path_prefix="/")) for match in route.matches):
+        if not route.matches or any(
+            match in (TrafficMatch(), TrafficMatch(path_prefix="/")) for match in route.matches
+        ):
             only = len(route.targets) == 1
             # Only proxies apply a target's TLS, and its port would not accept a call without it.
             return [
