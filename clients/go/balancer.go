@@ -87,6 +87,7 @@ func (b *groupBalancer) connect(address resolver.Address) (err error) {
 		b.updatePicker()
 	}
 	// Health checks run only if the application's service config asks for them.
+	//lint:ignore SA1019 The notice is about several addresses, and there is no other way to connect.
 	backend.conn, err = b.channel.NewSubConn([]resolver.Address{address}, balancer.NewSubConnOptions{HealthCheckEnabled: true, StateListener: listener})
 	if err == nil {
 		b.backends[address.Addr] = backend

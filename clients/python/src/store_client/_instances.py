@@ -211,13 +211,11 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
     async def _save(self) -> None:
         while self._unsaved and not self._awaited:
             # A crash must not leave instances without their policy, or a policy without its targets.
-            names = sorted(
-                self._unsaved & {_POLICY, *self._states}, key=lambda one: (one == self._name, one == _POLICY)
-            )
+            order = *(self._states.keys() - {self._name}), _POLICY, self._name
+            names = [one for one in order if one in self._unsaved]
+            messages = [self._policy if one == _POLICY else self._states[one].encode() for one in names]
             self._unsaved.clear()
-            for name, message in [
-                (one, self._policy if one == _POLICY else self._states[one].encode()) for one in names
-            ]:
+            for name, message in zip(names, messages, strict=True):
                 await in_thread(partial(self._file(name).write, message))
 
     async def release(self) -> None:

@@ -12,6 +12,7 @@ from .v1 import discovery_pb2 as pb
 from .v1.traffic_pb2 import TrafficMatch, TrafficPolicy, TrafficSubset
 
 _Known = tuple[pb.InstanceState, Instance]
+_EVERY_CALL = (TrafficMatch(), TrafficMatch(path_prefix="/"))
 _EQUAL_SHARES = (pb.BALANCING_ROUND_ROBIN, pb.BALANCING_RANDOM)
 
 
@@ -41,9 +42,7 @@ def route_targets(service: str, policy: TrafficPolicy) -> list[Target]:
     without conditions applies.
     """
     for route in policy.routes:
-        if not route.matches or any(
-            match in (TrafficMatch(), TrafficMatch(path_prefix="/")) for match in route.matches
-        ):
+        if not route.matches or any(match in _EVERY_CALL for match in route.matches):
             only = len(route.targets) == 1
             # Only proxies apply a target's TLS, and its port would not accept a call without it.
             return [
