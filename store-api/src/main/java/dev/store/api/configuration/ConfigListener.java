@@ -25,7 +25,7 @@ public interface ConfigListener {
 
     /**
      * Called after the initial state, and after the changes of each publication. Apply entries that belong together here. An exception
-     * does not reject them. A publication of more than 1 MiB can arrive as several batches.
+     * does not reject them. A member before version 0.4.0 can split a publication that has a secret or exceeds 1 MiB.
      */
     default void onBatchComplete() {}
 

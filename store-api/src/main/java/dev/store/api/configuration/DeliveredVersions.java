@@ -96,6 +96,9 @@ final class DeliveredVersions {
                 }
             }
         }
+        if (message.getPartial()) {
+            return;
+        }
         if (message.getInStep()) {
             inStep();
         } else if (streamInStep) {

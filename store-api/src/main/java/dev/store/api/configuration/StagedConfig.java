@@ -22,7 +22,7 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
     private final Runnable onChange;
     private final ConfigSubscriber subscriber;
 
-    /** Replaced after each whole message, so that it never has half of a revision. */
+    /** Replaced after the last message of each revision, so that it never has half of one. */
     @GuardedBy("this")
     private Snapshot newest = new Snapshot(Map.of(), false);
 

@@ -7,11 +7,14 @@ import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
 import dev.store.api.configuration.ConfigChange;
+import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigListener;
+import dev.store.api.configuration.ConfigPlan;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.LiveConfig;
 import dev.store.api.configuration.Release;
+import dev.store.api.configuration.StagedConfig;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -210,6 +214,38 @@ class StaleResourcesTest {
             }
             assertThat(config.version("whole/a").map(ConfigVersion::text)).hasValue("bad");
             assertThat(config.accepted("whole/a").map(ConfigVersion::text)).hasValue("2");
+        }
+    }
+
+    @Test
+    void aPublicationThatNeedsSeveralMessagesArrivesWhole() throws Exception {
+        String json = "[\"" + "x".repeat(600_000) + "\"]";
+        BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+        CompletableFuture<StagedConfig> staged = new CompletableFuture<>();
+        ConfigPlan plan = root.config().follow().group("large");
+        try (LiveConfig live = plan.open(Duration.ofSeconds(30));
+                StagedConfig stage = plan.stage(
+                        () -> sizes.add(staged.join().snapshot().versions().size()))) {
+            staged.complete(stage);
+            stage.ready().get();
+            assertThat(stage.snapshot().versions()).isEmpty();
+            live.onChange(new ConfigListener() {
+                @Override
+                public void onChange(ConfigChange change) {}
+
+                @Override
+                public void onBatchComplete() {
+                    sizes.add(live.snapshot().size());
+                }
+            });
+
+            root.config()
+                    .publish(Release.of(
+                            Draft.of("large/a", json).as(ConfigFormat.JSON),
+                            Draft.of("large/b", json).as(ConfigFormat.JSON)))
+                    .join();
+
+            assertThat(List.of(sizes.take(), sizes.take())).containsExactly(2, 2);
         }
     }
 
