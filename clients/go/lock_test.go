@@ -168,3 +168,27 @@ func TestUnlockFreesLockThatOnlyTheClientHasLost(t *testing.T) {
 		must(f.admin.Lock(f.ctx, "l", time.Hour))
 	})
 }
+
+func TestLeadCampaignsAgainUntilItsContextEnds(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		ctx, cancel := context.WithCancel(f.ctx)
+		terms, failed := make(chan *store.Lock, 1), false
+		ended := async(func() error {
+			return f.admin.Lead(ctx, "l", []byte("me"), time.Hour, func(ctx context.Context, lock *store.Lock) error {
+				if !failed {
+					failed = true
+					return errors.New("the first term fails")
+				}
+				terms <- lock
+				<-ctx.Done()
+				return ctx.Err()
+			})
+		})
+		second := await(f, terms)
+		second.ExpireLocally()
+		f.equal(await(f, terms).Fence().Token > second.Fence().Token, true)
+		cancel()
+		f.is(await(f, ended), context.Canceled)
+		f.equal(f.describeLock().HolderCount, 0)
+	})
+}
