@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"regexp"
+	"slices"
 
 	pb "store.dev/store/storev1"
 )
@@ -36,20 +37,45 @@ func (c Config) leadsToSecret() bool {
 }
 
 // Content returns the text of the version.
-func (c Config) Content() string {
-	if c.entry == nil {
-		return ""
+func (c Config) Content() string { return string(c.message().GetContent()) }
+
+// Decode stores the content in v by the rules of json.Unmarshal. It also follows `yaml` and `toml` tags, and reads a
+// time.Duration from a string such as "30s". The cluster converts YAML, TOML, INI, properties and dotenv entries to JSON.
+// The last three have only strings, so a numeric field needs the tag `json:",string"`.
+func (c Config) Decode(v any) error { return c.decode(c.message().GetJson(), v, false) }
+
+// DecodeExact is like Decode, but stores a number in an interface as a json.Number. A float64 rounds integers above 2^53.
+func (c Config) DecodeExact(v any) error { return c.decode(c.message().GetJson(), v, true) }
+
+// DecodeDocuments is like DecodeExact, but stores each document of a YAML entry in the slice that v points to. An entry
+// of another structured type is one document.
+func (c Config) DecodeDocuments(v any) error {
+	if one := c.message().GetJson(); len(one) > 0 {
+		return c.decode(slices.Concat([]byte("["), one, []byte("]")), v, true)
 	}
-	return string(c.entry().GetContent())
+	var documents []json.RawMessage
+	if err := c.decode(c.message().GetJsonDocuments(), &documents, true); err != nil {
+		return err
+	}
+	documents = slices.DeleteFunc(documents, func(document json.RawMessage) bool { return string(document) == "null" })
+	list, _ := json.Marshal(documents) // They have just been parsed.
+	return c.decode(list, v, true)
 }
 
-// Decode stores the content in v by the rules of json.Unmarshal. The cluster converts YAML, TOML, INI, properties and
-// dotenv entries to JSON. The last three have only strings, so a numeric field needs the tag `json:",string"`.
-func (c Config) Decode(v any) error {
-	if c.entry == nil || len(c.entry().GetJson()) == 0 {
+func (c Config) message() *pb.ConfigEntry {
+	if c.entry == nil {
+		return nil
+	}
+	return c.entry()
+}
+
+var formatTags = map[pb.ConfigType]string{pb.ConfigType_CONFIG_TYPE_YAML: "yaml", pb.ConfigType_CONFIG_TYPE_TOML: "toml"}
+
+func (c Config) decode(content []byte, v any, exact bool) error {
+	if len(content) == 0 {
 		return errorf(ErrInvalidArgument, "%s/%s is deleted, or is not one document of a structured type such as JSON or YAML", c.Group, c.Name)
 	}
-	err := json.Unmarshal(c.entry().Json, v)
+	err := (&decoder{format: formatTags[c.message().GetType()], exact: exact}).unmarshal(content, v)
 	if err == nil {
 		return nil
 	}
@@ -72,6 +98,13 @@ type ConfigOptions struct {
 	// Resolve makes a subscription replace placeholders. It then delivers the same Version again when an entry that they
 	// use changes. A result that holds a secret is secret.
 	Resolve bool
+}
+
+func (o ConfigOptions) cacheKind() string {
+	if o.Resolve {
+		return "resolved"
+	}
+	return "config"
 }
 
 func (o ConfigOptions) instance() *pb.ConfigInstance {
