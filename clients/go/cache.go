@@ -22,13 +22,15 @@ const (
 	cacheMagic = "STORECF1"
 	// cacheDelay is how long a new subscription waits for the cluster before it uses the cache.
 	cacheDelay = 2 * time.Second
+	// offlinePeriod is how long after such a wait the next subscriptions skip theirs, unless the cluster has responded.
+	offlinePeriod = 30 * time.Second
 	// partPattern names a file while it is written.
 	partPattern = "store-*.part"
 	// abandonedAfter is the age from which such a file cannot belong to a running process that shares the directory.
 	abandonedAfter = 24 * time.Hour
 )
 
-// cacheFile holds the last state of one subscription: a ConfigEntry, or a WatchServicesResponse.
+// cacheFile holds the last state of one subscription: a ConfigEntry, a ConfigSubscribeResponse or a WatchServicesResponse.
 type cacheFile struct {
 	path string // Empty if there is no cache.
 }
@@ -42,14 +44,25 @@ func newCacheFile(directory, kind string, names ...string) cacheFile {
 	return cacheFile{filepath.Join(directory, fmt.Sprintf("%x.%s", hash[:16], kind))}
 }
 
+// startDelay returns how long a start waits for the cluster. An application that starts during an outage waits only once.
+func (c *Client) startDelay() time.Duration {
+	if since := c.waitedInVain.Load(); since != nil && time.Since(*since) < offlinePeriod && !c.links.respondedSince(*since) {
+		return 0
+	}
+	return cacheDelay
+}
+
 // afterCacheDelay runs f early enough for the start of the stream to succeed with a cached state.
 func (r *resumable) afterCacheDelay(ctx context.Context, f func()) {
-	delay := min(cacheDelay, r.client.timeout/2)
+	began, delay := time.Now(), min(r.client.startDelay(), r.client.timeout/2)
 	if deadline, ok := ctx.Deadline(); ok {
 		delay = min(delay, time.Until(deadline)/2)
 	}
 	r.client.spawn(func() {
 		if r.client.sleep(r.ctx, delay) {
+			if !isClosed(r.established) && delay > 0 {
+				r.client.waitedInVain.Store(&began)
+			}
 			f()
 		}
 	})
@@ -119,6 +132,9 @@ func (c cacheFile) write(state proto.Message) error {
 		return ignoreMissing(os.Remove(c.path))
 	}
 	body, err := proto.Marshal(state)
+	if len(cacheMagic)+sha256.Size+len(body) > maxFileBytes { // An earlier state must not stand in for this one.
+		return errors.Join(errors.New("the state is larger than 16 MiB"), c.write(nil))
+	}
 	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(c.path), 0o700)); err != nil {
 		return err
 	}

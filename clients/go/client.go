@@ -24,9 +24,10 @@ type Client struct {
 	log          *slog.Logger
 	links        *linkPool
 	operations   *sequencer
-	revision     atomic.Int64 // The highest revision seen. Subscriptions never start from an older state.
-	streams      atomic.Int64 // The number of running streams and subscriptions.
-	sweptCaches  sync.Map     // The cache directories whose abandoned files have been removed.
+	revision     atomic.Int64              // The highest revision seen. Subscriptions never start from an older state.
+	streams      atomic.Int64              // The number of running streams and subscriptions.
+	waitedInVain atomic.Pointer[time.Time] // When the last start began that the cluster did not respond to.
+	sweptCaches  sync.Map                  // The cache directories whose abandoned files have been removed.
 
 	// Close has two phases. ctx ends first, which makes the goroutines release what they hold in the cluster. Calls
 	// work until disconnected is closed.

@@ -38,6 +38,7 @@ type linkPool struct {
 	open        map[*link]bool
 	unreachable map[*endpoint]bool // Since the last attempt that had another result.
 	refilledAt  time.Time          // When all of replacementBurst is available again.
+	lastSuccess time.Time
 	slowUntil   time.Time
 	closed      bool
 }
@@ -155,6 +156,7 @@ func (p *linkPool) succeeded(l *link, late bool) context.Context {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	l.lastSuccess, l.timingOutSince, l.suspect = now, time.Time{}, false
+	p.lastSuccess = now
 	clear(p.unreachable)
 	if late {
 		p.slowUntil = now.Add(slowPeriod)
@@ -163,6 +165,12 @@ func (p *linkPool) succeeded(l *link, late bool) context.Context {
 		}
 	}
 	return l.staying
+}
+
+func (p *linkPool) respondedSince(t time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lastSuccess.After(t)
 }
 
 // moved returns a channel that is closed when the link's streams must move.

@@ -43,7 +43,7 @@ func (c *Client) Register(ctx context.Context, instance Instance, ttl time.Durat
 // RegisterEventually is like Register, but lets an application start during an outage. If the cluster does not respond
 // within two seconds, it returns, and keeps trying in the background.
 func (c *Client) RegisterEventually(ctx context.Context, instance Instance, ttl time.Duration) (*Registration, error) {
-	ctx, cancel := context.WithTimeout(ctx, cacheDelay)
+	ctx, cancel := context.WithTimeout(ctx, c.startDelay())
 	defer cancel()
 	return c.register(ctx, instance, ttl, true)
 }
@@ -64,6 +64,9 @@ func (c *Client) register(ctx context.Context, instance Instance, ttl time.Durat
 	sent := time.Now()
 	if err := r.register(ctx); eventually && errors.Is(err, context.DeadlineExceeded) {
 		c.log.Warn("store: registration failed; retrying", "service", r.ref.Service, "instance", r.ref.Id, "error", err)
+		if began := sent; time.Since(began) > cacheDelay/2 {
+			c.waitedInVain.Store(&began)
+		}
 		sent = sent.Add(-ttl)
 	} else if err != nil {
 		if r.uncertain {
