@@ -6,6 +6,8 @@ import (
 	pb "store.dev/store/storev1"
 )
 
+const maxPageEntries = 10_000
+
 // Entry is a key with its value.
 type Entry struct {
 	Key            string
@@ -40,22 +42,88 @@ func selectPrefix(prefix string) *pb.KeySelector {
 
 // Get reads a key. The read is linearizable.
 func (c *Client) Get(ctx context.Context, key string) (entry Entry, found bool, err error) {
-	reply, err := pb.NewKVClient(c.calls()).Get(ctx, &pb.GetRequest{Namespace: c.namespace, Key: []byte(key)})
+	return c.GetAt(ctx, key, 0)
+}
+
+// GetAt reads a key as it was at a revision; 0 means the current one. It fails with [ErrCompacted] if that is too old.
+func (c *Client) GetAt(ctx context.Context, key string, revision int64) (entry Entry, found bool, err error) {
+	reply, err := pb.NewKVClient(c.calls()).Get(ctx, &pb.GetRequest{Namespace: c.namespace, Key: []byte(key), Revision: revision})
 	return toEntry(reply.GetEntry()), reply.GetEntry() != nil, err
 }
 
 // List reads all keys with a prefix, in key order and at one revision. Each page has the full timeout.
 func (c *Client) List(ctx context.Context, prefix string) (entries []Entry, revision int64, err error) {
-	var continuation []byte
+	result, err := c.Range(ctx, RangeOptions{Prefix: prefix})
+	return result.Entries, result.Revision, err
+}
+
+// RangeOptions select the keys of [Client.Range]. The zero value selects all keys, and conditions add up.
+type RangeOptions struct {
+	Prefix     string
+	Start, End string // From Start, up to but not including End. An empty End means no bound.
+	Limit      int    // 0 means no limit.
+	Revision   int64  // 0 means the current one.
+	Descending bool
+	KeysOnly   bool
+}
+
+// RangeResult is the result of [Client.Range].
+type RangeResult struct {
+	Entries  []Entry
+	Revision int64
+	More     bool // The limit has left keys out.
+}
+
+// selector returns false if no key can match.
+func (o RangeOptions) selector() (*pb.KeySelector, bool) {
+	if o.Start == "" && o.End == "" {
+		return selectPrefix(o.Prefix), true
+	}
+	start, end := []byte(max(o.Start, o.Prefix)), []byte(o.End)
+	afterPrefix := []byte(o.Prefix)
+	for len(afterPrefix) > 0 && afterPrefix[len(afterPrefix)-1] == 0xff {
+		afterPrefix = afterPrefix[:len(afterPrefix)-1]
+	}
+	if len(afterPrefix) > 0 {
+		if afterPrefix[len(afterPrefix)-1]++; o.End == "" || string(afterPrefix) < o.End {
+			end = afterPrefix
+		}
+	}
+	if len(end) > 0 && string(start) >= string(end) {
+		return selectPrefix(o.Prefix), false
+	}
+	return &pb.KeySelector{Kind: &pb.KeySelector_Span{Span: &pb.KeySpan{Start: start, End: end}}}, true
+}
+
+// Range reads keys in key order and at one revision. Each page has the full timeout.
+func (c *Client) Range(ctx context.Context, options RangeOptions) (result RangeResult, err error) {
+	if options.Limit < 0 || options.End != "" && options.End < options.Start {
+		return result, errorf(ErrInvalidArgument, "Limit is negative, or End is before Start")
+	}
+	keys, mayMatch := options.selector()
+	page := &pb.Range{Keys: keys, Limit: int64(min(options.Limit, maxPageEntries)), Revision: options.Revision, KeysOnly: options.KeysOnly}
+	if options.Descending {
+		page.SortOrder = pb.SortOrder_SORT_ORDER_DESCENDING
+	}
+	if !mayMatch { // The result still has a revision.
+		page.Limit, page.KeysOnly = 1, true
+	}
 	for {
-		page := &pb.Range{Keys: selectPrefix(prefix), Continuation: continuation}
 		reply, err := pb.NewKVClient(c.calls()).Range(ctx, &pb.RangeRequest{Namespace: c.namespace, Range: page})
 		if err != nil {
-			return nil, 0, err
+			return RangeResult{}, err
 		}
-		entries = appendEntries(entries, reply.Result.GetEntries())
-		if continuation = reply.Result.GetContinuation(); len(continuation) == 0 {
-			return entries, reply.Result.GetRevision(), nil
+		if result.Revision = reply.Result.GetRevision(); !mayMatch {
+			return result, nil
+		}
+		result.Entries = appendEntries(result.Entries, reply.Result.GetEntries())
+		if options.Limit > 0 && len(result.Entries) >= options.Limit {
+			result.More = reply.Result.GetMore() || len(result.Entries) > options.Limit
+			result.Entries = result.Entries[:options.Limit]
+			return result, nil
+		}
+		if page.Continuation = reply.Result.GetContinuation(); len(page.Continuation) == 0 {
+			return result, nil
 		}
 	}
 }

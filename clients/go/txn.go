@@ -61,8 +61,9 @@ func OpDeletePrefix(prefix string) Op {
 type TxnResult struct {
 	Succeeded bool // Whether all conditions held.
 	Revision  int64
-	Entries   []Entry // The keys that OpGet found, in the order of the operations.
-	Deleted   int64   // The number of deleted keys.
+	Entries   []Entry  // The keys that OpGet found, in the order of the operations.
+	Deleted   int64    // The number of deleted keys.
+	Reads     []*Entry // One element for each OpGet that ran, which is nil if the key is missing.
 }
 
 // Txn runs a transaction.
@@ -80,6 +81,12 @@ func (c *Client) Txn(ctx context.Context, txn Txn) (TxnResult, error) {
 	result := TxnResult{Succeeded: reply.GetResult().GetSucceeded(), Revision: reply.GetHeader().GetRevision()}
 	for _, op := range reply.GetResult().GetResults() {
 		result.Entries = appendEntries(result.Entries, op.GetRange().GetEntries())
+		if found := op.GetRange().GetEntries(); len(found) > 0 {
+			entry := toEntry(found[0])
+			result.Reads = append(result.Reads, &entry)
+		} else if op.GetRange() != nil {
+			result.Reads = append(result.Reads, nil)
+		}
 		result.Deleted += op.GetDelete().GetDeleted()
 	}
 	return result, err
