@@ -118,6 +118,47 @@ func TestGuideLock(t *testing.T) {
 	})
 }
 
+func TestGuideElection(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		client := f.admin
+		ctx, cancel := context.WithCancel(f.ctx)
+		schedule := func(ctx context.Context, fence store.Fence) error {
+			defer cancel()
+			return errOf(client.Put(ctx, "plan", []byte("done"), fence))
+		}
+		f.is(func() error {
+			return client.Lead(ctx, "scheduler", []byte("host-1"), 15*time.Second, func(ctx context.Context, lock *store.Lock) error {
+				return schedule(ctx, lock.Fence())
+			})
+		}(), context.Canceled)
+		f.equal(string(f.get("plan").Value), "done")
+	})
+}
+
+func TestGuideConfigSet(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		client, ctx := f.admin, f.ctx
+		f.publishDraft(&pb.ConfigDraft{Key: &pb.ConfigKey{Group: "shop", Name: "db.yaml"}, Type: pb.ConfigType_CONFIG_TYPE_YAML, Content: []byte("idle_timeout: 30s")})
+		var applied string
+		reconfigure := func(idle time.Duration, all []store.Config) error {
+			applied = fmt.Sprint(idle, len(all))
+			return nil
+		}
+		selection := store.ConfigSelection{Entries: []string{"shop/db.yaml"}, Groups: []string{"features"}}
+		_, err := client.SubscribeConfigSet(ctx, selection, store.ConfigOptions{}, func(_ context.Context, set store.ConfigSet) error {
+			var db struct {
+				IdleTimeout time.Duration `yaml:"idle_timeout"`
+			}
+			entry, _ := set.Get("shop", "db.yaml")
+			if err := entry.Decode(&db); err != nil {
+				return err
+			}
+			return reconfigure(db.IdleTimeout, set.All())
+		})
+		f.equal(must(applied, err), "30s 1")
+	})
+}
+
 func TestGuideResolver(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		client := f.admin
