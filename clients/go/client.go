@@ -6,6 +6,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -66,6 +67,9 @@ func New(options ...Option) (*Client, error) {
 
 // Namespace returns the client's namespace, for requests through [Client.Conn].
 func (c *Client) Namespace() string { return c.namespace }
+
+// Format prints only the namespace. The other fields change concurrently, and lead to credentials.
+func (c *Client) Format(out fmt.State, _ rune) { fmt.Fprintf(out, "store.Client(%s)", c.namespace) }
 
 // Close ends all watches, subscriptions and calls, and stops the client's goroutines. It tries for up to five seconds to
 // release the client's locks, leases and registrations, which otherwise expire. It does not wait for a configuration

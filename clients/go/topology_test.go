@@ -157,7 +157,7 @@ func TestSlowClusterGetsTheWholeTimeout(t *testing.T) {
 			return nil
 		})
 		client := f.clientVia(18*time.Second, p)
-		subscribed := async(func() error { return errOf(client.SubscribeService(f.ctx, "s")) })
+		subscribed := async(func() error { return errOf(client.SubscribeConfig(f.ctx, "g", "n", store.ConfigOptions{}, acceptAll)) })
 		must(client.Put(f.ctx, "a", nil))
 		f.ok(await(f, subscribed))
 		f.equal(f.get("a").Version, 1)
