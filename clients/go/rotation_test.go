@@ -90,6 +90,24 @@ func (s *secured) install(c *tls.Certificate) *tls.Certificate {
 	return c
 }
 
+// keepRenewing installs short-lived certificates, so that a test may take any time to start. stop returns the last one.
+func (s *secured) keepRenewing(lifetime time.Duration) (stop func() *tls.Certificate) {
+	last, stopped := s.install(issue(s.ca, "app", lifetime)), make(chan *tls.Certificate)
+	go func() {
+		for {
+			select {
+			case <-time.After(lifetime / 4):
+				last = s.install(issue(s.ca, "app", lifetime))
+			case stopped <- last:
+				return
+			case <-s.ctx.Done():
+				return
+			}
+		}
+	}()
+	return func() *tls.Certificate { return await(s.fixture, stopped) }
+}
+
 // forEachCertificateSource runs a test with files, and with a callback that reads them.
 func forEachCertificateSource(t *testing.T, test func(s *secured, connect func() *store.Client)) {
 	t.Parallel()
@@ -112,7 +130,7 @@ func forEachCertificateSource(t *testing.T, test func(s *secured, connect func()
 
 func TestRenewedCertificateCostsNothing(t *testing.T) {
 	forEachCertificateSource(t, func(s *secured, connect func() *store.Client) {
-		old := s.install(issue(s.ca, "app", 16*time.Second))
+		stopRenewing := s.keepRenewing(16 * time.Second)
 		client := connect()
 		a := s.application(client, time.Hour)
 		held := must(s.admin.Lock(s.ctx, "l", time.Hour))
@@ -122,6 +140,7 @@ func TestRenewedCertificateCostsNothing(t *testing.T) {
 		s.awaitWaiters(2)
 		a.expectWorking("1")
 
+		old := stopRenewing()
 		s.install(issue(s.ca, "app", time.Hour))
 		s.eventually(func() bool {
 			s.equal(a.countStale(), 0)
@@ -136,10 +155,10 @@ func TestRenewedCertificateCostsNothing(t *testing.T) {
 
 func TestLateCertificateEndsNoStream(t *testing.T) {
 	forEachCertificateSource(t, func(s *secured, connect func() *store.Client) {
-		old := s.install(issue(s.ca, "app", 8*time.Second))
+		stopRenewing := s.keepRenewing(12 * time.Second)
 		client := connect()
 		a := s.application(client, time.Hour)
-		await(s.fixture, time.After(time.Until(old.Leaf.NotAfter)))
+		await(s.fixture, time.After(time.Until(stopRenewing().Leaf.NotAfter)))
 		revision := s.put("a", "0")
 		s.eventually(a.watch.Stale)
 		ctx, cancel := context.WithTimeout(s.ctx, 3*time.Second)

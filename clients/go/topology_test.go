@@ -251,8 +251,12 @@ func TestCloseLogsNothing(t *testing.T) {
 		log := must(os.Create(f.file("")))
 		defer log.Close()
 		client := f.client(store.WithLogger(slog.New(slog.NewTextHandler(log, nil))))
+		var subscribed []<-chan error
 		for i := range 500 {
-			must(client.SubscribeService(f.ctx, fmt.Sprint("s", i)))
+			subscribed = append(subscribed, async(func() error { return errOf(client.SubscribeService(f.ctx, fmt.Sprint("s", i))) }))
+		}
+		for _, result := range subscribed {
+			f.ok(await(f, result))
 		}
 		before := must(log.Stat()).Size()
 		client.Close()
