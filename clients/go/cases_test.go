@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"math"
 	"os"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -100,5 +102,52 @@ func TestPickCases(t *testing.T) {
 		client := f.client(store.WithZone(c.Caller.Zone, c.Caller.Region), store.WithCaller("caller", c.Caller.Labels))
 		service := must(client.SubscribeService(f.ctx, "s"))
 		f.eventually(func() bool { return hasShares(service, c.Shares) })
+	})
+}
+
+type valueCase struct {
+	Type, Content string
+	Documents     json.RawMessage
+}
+
+func TestValueCases(t *testing.T) {
+	runCases(t, "values", func(f *fixture, c valueCase) {
+		draft := &pb.ConfigDraft{Key: entryKey, Type: pb.ConfigType(pb.ConfigType_value["CONFIG_TYPE_"+strings.ToUpper(c.Type)]), Content: []byte(c.Content)}
+		f.publishDraft(draft)
+		_, versions := f.subscribe(f.admin, store.ConfigOptions{})
+		config := await(f, versions)
+		var got, want []any
+		expected := json.NewDecoder(bytes.NewReader(c.Documents))
+		expected.UseNumber()
+		f.ok(errors.Join(expected.Decode(&want), config.DecodeDocuments(&got)))
+		f.equal(fmt.Sprintf("%#v", got), fmt.Sprintf("%#v", want))
+		if len(want) == 1 {
+			var only any
+			f.ok(config.DecodeExact(&only))
+			f.equal(only, want[0])
+		}
+	})
+}
+
+type readCase struct {
+	Stored map[string]string
+	Keys   []string
+	Values []*string
+}
+
+func TestReadCases(t *testing.T) {
+	runCases(t, "reads", func(f *fixture, c readCase) {
+		for key, value := range c.Stored {
+			f.put(key, value)
+		}
+		var txn store.Txn
+		for _, key := range c.Keys {
+			txn.Then = append(txn.Then, store.OpGet(key))
+		}
+		reads := must(f.admin.Txn(f.ctx, txn)).Reads
+		f.equal(len(reads), len(c.Values))
+		for i, want := range c.Values {
+			f.equal(reads[i] == nil && want == nil || reads[i] != nil && want != nil && string(reads[i].Value) == *want, true)
+		}
 	})
 }
