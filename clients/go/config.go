@@ -42,24 +42,39 @@ func (c Config) Content() string { return string(c.message().GetContent()) }
 // Decode stores the content in v by the rules of json.Unmarshal. It also follows `yaml` and `toml` tags, and reads a
 // time.Duration from a string such as "30s". The cluster converts YAML, TOML, INI, properties and dotenv entries to JSON.
 // The last three have only strings, so a numeric field needs the tag `json:",string"`.
-func (c Config) Decode(v any) error { return c.decode(c.message().GetJson(), v, false) }
+func (c Config) Decode(v any) error { return c.decode(c.onlyDocument(), v, false) }
 
 // DecodeExact is like Decode, but stores a number in an interface as a json.Number. A float64 rounds integers above 2^53.
-func (c Config) DecodeExact(v any) error { return c.decode(c.message().GetJson(), v, true) }
+func (c Config) DecodeExact(v any) error { return c.decode(c.onlyDocument(), v, true) }
 
 // DecodeDocuments is like DecodeExact, but stores each document of a YAML entry in the slice that v points to. An entry
 // of another structured type is one document.
 func (c Config) DecodeDocuments(v any) error {
-	if one := c.message().GetJson(); len(one) > 0 {
-		return c.decode(slices.Concat([]byte("["), one, []byte("]")), v, true)
+	documents := c.documents()
+	if documents == nil {
+		return c.decode(nil, v, true)
 	}
-	var documents []json.RawMessage
-	if err := c.decode(c.message().GetJsonDocuments(), &documents, true); err != nil {
-		return err
-	}
-	documents = slices.DeleteFunc(documents, func(document json.RawMessage) bool { return string(document) == "null" })
-	list, _ := json.Marshal(documents) // They have just been parsed.
+	list, _ := json.Marshal(documents) // They are valid JSON.
 	return c.decode(list, v, true)
+}
+
+// documents leaves out the empty ones of several YAML documents, such as that after a final "---". It returns nil if
+// the entry has no structured content.
+func (c Config) documents() (all []json.RawMessage) {
+	if one := c.message().GetJson(); len(one) > 0 {
+		return []json.RawMessage{one}
+	}
+	if json.Unmarshal(c.message().GetJsonDocuments(), &all) != nil {
+		return nil
+	}
+	return slices.DeleteFunc(all, func(document json.RawMessage) bool { return string(document) == "null" })
+}
+
+func (c Config) onlyDocument() []byte {
+	if all := c.documents(); len(all) == 1 {
+		return all[0]
+	}
+	return nil
 }
 
 func (c Config) message() *pb.ConfigEntry {

@@ -489,8 +489,7 @@ type ConfigEntry struct {
 	Json []byte `protobuf:"bytes,19,opt,name=json,proto3" json:"json,omitempty"`
 	// The API that the publish request came through; empty means "store.v1".
 	FromInterface string `protobuf:"bytes,20,opt,name=from_interface,json=fromInterface,proto3" json:"from_interface,omitempty"`
-	// For multi-document YAML, the documents as a JSON array, if requested. `json` is then empty. If only one
-	// document is not empty, as with a final "---", it is in `json` instead.
+	// For multi-document YAML, the documents as a JSON array, if requested. `json` is then empty.
 	JsonDocuments []byte `protobuf:"bytes,21,opt,name=json_documents,json=jsonDocuments,proto3" json:"json_documents,omitempty"`
 	// The steps of the version's canary release after its start, oldest first. Beyond 16 KiB, the oldest are deleted.
 	CanarySteps []*ConfigCanaryStep `protobuf:"bytes,22,rep,name=canary_steps,json=canarySteps,proto3" json:"canary_steps,omitempty"`

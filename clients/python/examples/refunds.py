@@ -11,7 +11,7 @@ bank: tuple[str, str]
 
 def apply(version: ConfigVersion) -> None:
     global bank
-    settings = version.data()
+    settings = version.document()
     bank = settings["url"], settings["password"]  # An exception rejects the version.
 
 

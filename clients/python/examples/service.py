@@ -13,7 +13,7 @@ fee = 0
 
 def apply(version: ConfigVersion) -> None:
     global fee
-    fee = int(version.data()["fee"])  # An exception rejects the version.
+    fee = int(version.document()["fee"])  # An exception rejects the version.
 
 
 class Checkout(BaseHTTPRequestHandler):

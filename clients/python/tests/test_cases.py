@@ -22,7 +22,16 @@ def test_values(admin, case):
     admin.publish(case["content"], type=f"CONFIG_TYPE_{case['type'].upper()}")
     version, expected = admin.client.config("g", "n").current, case["documents"]
     assert version.documents() == expected
-    assert version.data() == expected[0] if len(expected) == 1 else version.data()[: len(expected)] == expected
+    if len(expected) == 1:
+        assert version.document() == expected[0]
+    else:
+        with pytest.raises(ValueError, match="documents"):
+            version.document()
+
+
+def test_data_keeps_the_empty_document_after_a_final_separator(admin):
+    admin.publish("a: 1\n---\n", type="CONFIG_TYPE_YAML")
+    assert admin.client.config("g", "n").current.data() == [{"a": 1}, None]
 
 
 @cases("reads")

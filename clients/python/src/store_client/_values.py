@@ -132,12 +132,16 @@ class ConfigVersion:
     def data(self) -> Any:
         """Returns the parsed content of a JSON, YAML, TOML, INI, properties or dotenv entry.
 
-        YAML with several documents gives a list of them.
+        YAML with several documents gives a list of them, in which a final "---" adds None. `document` ignores that.
         """
-        parsed = self._parse()
-        # An older member also counts the empty document after a final "---".
-        filled = [document for document in parsed if document is not None] if self._several else []
-        return filled[0] if len(filled) == 1 else parsed
+        return self._parse()
+
+    def document(self) -> Any:
+        """Like `data`, but ignores empty YAML documents, and raises ValueError if several others remain."""
+        documents = self.documents()
+        if len(documents) > 1:
+            raise ValueError(f"{self.group}/{self.name} has {len(documents)} documents; use documents()")
+        return documents[0] if documents else None
 
     def documents(self) -> list[Any]:
         """Returns the parsed documents that are not empty. Only YAML can have more than one."""

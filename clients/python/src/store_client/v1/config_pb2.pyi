@@ -244,9 +244,7 @@ class ConfigEntry(google.protobuf.message.Message):
     from_interface: builtins.str
     """The API that the publish request came through; empty means "store.v1"."""
     json_documents: builtins.bytes
-    """For multi-document YAML, the documents as a JSON array, if requested. `json` is then empty. If only one
-    document is not empty, as with a final "---", it is in `json` instead.
-    """
+    """For multi-document YAML, the documents as a JSON array, if requested. `json` is then empty."""
     @property
     def canary_steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigCanaryStep]:
         """The steps of the version's canary release after its start, oldest first. Beyond 16 KiB, the oldest are deleted."""

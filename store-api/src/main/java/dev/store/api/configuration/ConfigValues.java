@@ -54,6 +54,10 @@ public final class ConfigValues {
         if (!entry.getJson().isEmpty()) {
             return json(entry.getJson());
         }
+        List<ConfigValues> documents = entry.getJsonDocuments().isEmpty() ? List.of() : documents(entry);
+        if (documents.size() == 1) {
+            return documents.get(0); // A final "---" starts an empty document.
+        }
         if (entry.getType() == ConfigType.CONFIG_TYPE_JSON) {
             return json(entry.getContent());
         }

@@ -55,7 +55,7 @@ public final class JsonCache {
         Key form = new Key(ConfigTypes.of(entry), entry.getChecksum(), documents);
         ByteString json = find(form);
         if (json == null) {
-            json = documents ? documents(entry) : single(entry);
+            json = documents ? documents(entry) : of(entry);
             keep(form, json);
         }
         return json;
@@ -66,19 +66,6 @@ public final class JsonCache {
         JsonNode tree = ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent());
         ByteString json = tree == null ? null : JsonContent.write(tree, Limits.CONFIG_TREE_BYTES);
         return json == null ? ByteString.EMPTY : json;
-    }
-
-    /** Like {@link #of}, but empty YAML documents, such as the one after a final {@code ---}, do not count. */
-    private static ByteString single(ConfigEntry entry) {
-        ByteString json = of(entry);
-        if (!json.isEmpty() || ConfigTypes.of(entry) != ConfigType.CONFIG_TYPE_YAML) {
-            return json;
-        }
-        List<JsonNode> documents = ContentParser.documentsIfAny(entry.getContent()).stream()
-                .filter(document -> !document.isNull())
-                .toList();
-        ByteString only = documents.size() == 1 ? JsonContent.write(documents.get(0), Limits.CONFIG_TREE_BYTES) : null;
-        return only == null ? ByteString.EMPTY : only;
     }
 
     private static ByteString documents(ConfigEntry entry) {
