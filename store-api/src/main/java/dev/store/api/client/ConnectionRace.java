@@ -1,5 +1,6 @@
 package dev.store.api.client;
 
+import dev.store.api.tls.TlsTrouble;
 import io.grpc.ConnectivityState;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
@@ -126,6 +127,7 @@ final class ConnectionRace extends LoadBalancer {
 
         private @Nullable Subchannel winner;
         private @Nullable ScheduledHandle timer;
+        private @Nullable Status refusal;
         private int rounds;
         private boolean decided;
 
@@ -218,6 +220,9 @@ final class ConnectionRace extends LoadBalancer {
         }
 
         private void lost(Subchannel dial, Status error) {
+            // A failed TLS handshake says more than another address of the host that nothing listens on.
+            Status reported = refusal != null && TlsTrouble.explain(refusal.getCause()) != null ? refusal : error;
+            refusal = reported;
             failed.add(dial);
             if (failed.size() > MAX_PENDING) {
                 failed.remove(0).shutdown();
@@ -226,7 +231,7 @@ final class ConnectionRace extends LoadBalancer {
                 dialNext();
             } else if (pending.isEmpty()) {
                 cancelTimer();
-                publish(ConnectivityState.TRANSIENT_FAILURE, PickResult.withError(error));
+                publish(ConnectivityState.TRANSIENT_FAILURE, PickResult.withError(reported));
             }
         }
 

@@ -180,8 +180,6 @@ final class Endpoint {
 
     /** Records a failed attempt on the channel {@code used}. */
     void failed(ErrorCode code, ManagedChannel used) {
-        Connection open = connection;
-        boolean current = open != null && open == used;
         switch (code) {
             case UNREACHABLE -> {
                 // The other calls on a discarded channel say nothing about the connection that replaces it.
@@ -192,11 +190,14 @@ final class Endpoint {
             case NO_LEADER, NOT_READY, REVISION_NOT_REACHED, DEADLINE_EXCEEDED, OVERLOADED -> {
                 boolean repeated = failures > 0;
                 penalize(code);
-                if (current && code == ErrorCode.DEADLINE_EXCEEDED) {
-                    open.watchdog().suspect();
-                }
-                if (current && repeated) {
-                    seekOtherMember(open);
+                Connection open = connection;
+                if (open != null && open == used) {
+                    if (code == ErrorCode.DEADLINE_EXCEEDED) {
+                        open.watchdog().suspect();
+                    }
+                    if (repeated) {
+                        seekOtherMember(open);
+                    }
                 }
             }
             default -> {
