@@ -79,7 +79,8 @@ public final class Calls {
         return timer().after(delay.toNanos(), action)::cancel;
     }
 
-    boolean hasFixedToken() {
+    /** Whether the only credential is a token that can never be replaced. */
+    public boolean hasFixedToken() {
         return scope.context.hasFixedToken();
     }
 

@@ -3,6 +3,7 @@ package dev.store.api.locks;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Backoff;
 import dev.store.api.client.Calls;
+import dev.store.api.client.RetryTable;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.grpc.MethodDescriptor;
@@ -35,6 +36,9 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     private final MethodDescriptor<Q, R> method;
     private final LongFunction<Q> request;
     private final long waitEndsNanos;
+
+    /** Whether a member has accepted the call. It sends nothing while the call waits, so only the time of an error shows that. */
+    private volatile boolean established;
 
     /** The attempt in flight, or null. The thread that clears it decides what follows. */
     @GuardedBy("this")
@@ -179,6 +183,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
 
     private final class Attempt implements Calls.StreamListener<R> {
         private volatile Calls.@Nullable Stream<Q> stream;
+        private final long startNanos = System.nanoTime();
         private @Nullable R response;
 
         void cancel() {
@@ -213,6 +218,9 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
                 }
                 current = null;
             }
+            if (System.nanoTime() - startNanos > RESPONSE_GRACE.toNanos()) {
+                established = true;
+            }
             R message = response;
             if (error == null && message != null) {
                 calls.completions().execute(() -> complete(message));
@@ -229,7 +237,12 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     }
 
     private boolean again(StoreException error) {
-        return (error.code().retryable() || isDisplaced(error)) && inTime() && !isDone() && !calls.closed();
+        return (retries(error.code()) || isDisplaced(error)) && inTime() && !isDone() && !calls.closed();
+    }
+
+    private boolean retries(ErrorCode code) {
+        RetryTable column = established ? RetryTable.WATCH : RetryTable.CALL;
+        return column.retries(code) || (column.after(code) == RetryTable.Action.WAIT && !calls.hasFixedToken());
     }
 
     private synchronized boolean isDisplaced(StoreException error) {

@@ -4,6 +4,7 @@ import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.store.api.access.Mode;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
 import dev.store.api.discovery.ServiceQuery;
@@ -14,11 +15,22 @@ import dev.store.network.TcpProxy;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -169,6 +181,72 @@ class RoutineChangesTest {
                 assertThat(client.kv().get("a").join().utf8()).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aClientThatDoesNotWatchItsFilesIsDisconnectedBeforeItsCertificateExpires() throws Exception {
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("node", "CN=node", List.of("n1.member.store"));
+        try (TestCluster cluster = TestCluster.start(directory, 1, ca.settings("node", "require"))) {
+            Instant expiry = Instant.now().plusSeconds(12).truncatedTo(ChronoUnit.SECONDS);
+            ca.write("app", ca.issue("CN=app", builder -> builder.notAfter(expiry)));
+            ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
+                    .trustManager(directory.resolve("ca.crt").toFile())
+                    .keyManager(
+                            directory.resolve("app.crt").toFile(),
+                            directory.resolve("app.key").toFile())
+                    .build();
+            ManagedChannel channel = Grpc.newChannelBuilder(cluster.node(0).clientEndpoint(), credentials)
+                    .build();
+            try {
+                var stream = HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance());
+                assertThat(stream.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+
+                await("the GOAWAY", () -> channel.getState(false) == ConnectivityState.IDLE);
+
+                assertThat(Instant.now()).isBefore(expiry);
+                assertThat(Status.fromThrowable(catchThrowable(stream::next)).getCode())
+                        .isEqualTo(Status.Code.UNAVAILABLE);
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void aWaiterOutlastsATokenThatIsReplacedLate() throws IOException {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of());
+                TcpProxy balancer = TcpProxy.to(port(cluster.node(0)));
+                StoreClient anonymous = cluster.node(0).connect();
+                StoreClient other = StoreClient.builder()
+                        .endpoints(cluster.node(0).clientEndpoint())
+                        .token(token(anonymous, "root", "administrator"))
+                        .timeout(TIMEOUT)
+                        .build()) {
+            Path file = Files.writeString(directory.resolve("token"), token(other, "first", "writer"));
+            other.access().mode(Mode.ENFORCE).join();
+            try (StoreClient client = StoreClient.builder()
+                    .endpoints(balancer.endpoint())
+                    .tokenFile(file)
+                    .timeout(TIMEOUT)
+                    .build()) {
+                Application application = new Application(client, other);
+                Instant established = Instant.now().plusSeconds(2);
+                await("a wait of some length", () -> Instant.now().isAfter(established));
+
+                other.access().tokens().revoke("first").join();
+                balancer.drop();
+                Instant late = Instant.now().plusSeconds(1);
+                await("a late replacement", () -> Instant.now().isAfter(late));
+                Files.writeString(file, token(other, "second", "writer"));
+
+                application.assertUnharmedUntil(late.plusSeconds(3));
+            }
+        }
+    }
+
+    private static String token(StoreClient client, String name, String role) {
+        return client.access().tokens().create(name, role).join().secret();
     }
 
     @Test
