@@ -6,7 +6,7 @@ import time
 import grpc
 import pytest
 from network import Balancer, issue
-from store_client import Client, _certificate, _retries
+from store_client import Client, StoreError, _certificate, _retries
 from support import LONG, PROJECT, eventually, fails
 from test_parsers import mutations
 
@@ -178,11 +178,11 @@ def test_an_idle_client_survives_the_expiry_of_its_first_certificate(admin, node
 
 def test_a_certificate_that_is_renewed_late_is_named_and_awaited(admin, node, user, tmp_path, history):
     name = user()
-    with Client(**issue(node, tmp_path, name, 4)) as client:
+    with Client(**issue(node, tmp_path, name, 8)) as client:
         watch = client.watch("k")
+        with pytest.raises(StoreError, match="client certificate.*expired"):
+            eventually(lambda: client.get("k", timeout=5))
         eventually(lambda: watch.stale)
-        with pytest.raises(Exception, match="client certificate.*expired"):
-            client.get("k", timeout=2)
         issue(node, tmp_path, name, 1000)
         assert client.put("k", "v") == watch.next(LONG).entry.mod_revision
 

@@ -126,6 +126,7 @@ class Calls:
         retry.attempt_seconds = attempt
         attempts: Attempts[R] = Attempts()
         try:
+            retry.claim(True)
             while True:
                 try:
                     connection, step, payload, seconds = retry.next_step()
@@ -267,12 +268,9 @@ class _Retry:
     def failed(self, error: StoreError) -> float:
         """Returns the delay before the next attempt, or raises the error of the call."""
         settings = self._calls.settings
-        self._claims = self._connection is not None and self._connection.forked
-        if self._claims:
-            self._calls.members.process.claim(self)
-        else:
-            self._calls.members.process.unclaim(self)
-            self._failures += 1
+        forked = self._connection is not None and self._connection.forked
+        self.claim(forked or (self._claims and error.code == "DEADLINE_EXCEEDED"))
+        self._failures += not forked
         self._pinged = None
         renewed = False
         if connection := self._connection:
@@ -308,8 +306,13 @@ class _Retry:
             code = "UNREACHABLE"
         return StoreError(code, message, last.details, unknown)
 
+    def claim(self, claims: bool) -> None:
+        """Sets whether a fork waits for this call."""
+        process, self._claims = self._calls.members.process, claims
+        (process.claim if claims else process.unclaim)(self)
+
     def end(self) -> None:
         if self._claims:
-            self._calls.members.process.unclaim(self)
+            self.claim(False)
         if self._method.write:
             self._calls.sequencer.end(self._request.operation)

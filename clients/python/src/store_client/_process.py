@@ -7,8 +7,8 @@ waits until gRPC is idle. If that cannot be confirmed, the child refuses to ente
 The parent reconnects as after any lost connection: calls are retried with their operation ids, and streams resume. The
 child starts with a new Process, and so with new sessions, in which the parent's subscriptions continue.
 
-Continuous forks would leave the parent no time to reconnect. A call or a stream that a fork has interrupted therefore
-holds a claim, and the next fork waits for it.
+Continuous forks would leave the parent no time to reconnect. A renewal, and a call or a stream that a fork has
+interrupted, therefore hold a claim, and the next fork waits for it.
 """
 
 import atexit
@@ -122,11 +122,11 @@ class Process:
             self._claims_changed.notify()
 
     def _await_claims(self) -> None:
-        started, own = time.monotonic(), {threading.get_ident()}
-        if started >= self._ignore_claims_until:
-            self._claims_changed.block(lambda: own.issuperset(self._claims.copy().values()), _CLAIM_SECONDS)
-        if time.monotonic() - started > 1:  # Store is probably down, and the application must still make progress.
-            self._ignore_claims_until = time.monotonic() + 1
+        own = {threading.get_ident()}
+        if time.monotonic() >= self._ignore_claims_until and not self._claims_changed.block(
+            lambda: own.issuperset(self._claims.copy().values()), _CLAIM_SECONDS
+        ):
+            self._ignore_claims_until = time.monotonic() + 1  # Store is down, and the application must make progress.
 
     def prepare_fork(self) -> None:
         try:

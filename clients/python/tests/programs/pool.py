@@ -19,9 +19,9 @@ def use_the_client():
 
 
 client.config("g", "n", instance="i")
-with client.lock("l", ttl=6), multiprocessing.get_context("fork").Pool(4, maxtasksperchild=1) as pool:
+with client.lock("l", ttl=12), multiprocessing.get_context("fork").Pool(4, maxtasksperchild=1) as pool:
     threading.Thread(target=use_the_client).start()
-    end = time.monotonic() + 9
+    end = time.monotonic() + 15
     for _ in pool.imap(abs, range(100_000)):
         if time.monotonic() > end and done.is_set():
             break
