@@ -3,6 +3,7 @@
 import signal
 import sys
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.request import urlopen
 
@@ -37,7 +38,8 @@ with Client() as client, ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Ch
     threading.Thread(target=server.serve_forever, daemon=True).start()
     registration = client.register("checkout", "127.0.0.1", port, required=False)
     try:
-        signal.pause()
+        while True:
+            time.sleep(1)  # signal.pause() could miss a signal that arrives just before it.
     finally:
         registration.drain(1)  # Keeps serving while the callers move away.
         server.shutdown()
