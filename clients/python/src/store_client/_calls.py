@@ -83,6 +83,8 @@ class Calls:
         self.sequencer = _Sequencer()
         # The revision of this client's latest write. Its subscriptions start no earlier.
         self.written_revision = 0
+        # An attempt's timeout and patience for most calls. Computing them would add to the cost of each get.
+        self.usual_times = self.times(settings.timeout, DAY)
 
     def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
         retry = _Retry(self, method, request, timeout, DAY, _no_wait)
@@ -147,6 +149,9 @@ class Calls:
         """
         shares = min(3, len(self.settings.endpoints))
         return min(limit, max(0.5, timeout / shares)) if shares > 1 else timeout
+
+    def times(self, timeout: float, limit: float) -> tuple[float, float]:
+        return self.attempt_seconds(timeout, limit), _patience(timeout, limit)
 
     def due(self, connection: Connection) -> float:
         """The time at which a stream that has just been opened on the connection should have responded."""
@@ -227,8 +232,8 @@ class _Retry:
         self._request = request
         self._max_wait = max_wait
         self._deadline = time.monotonic() + timeout
-        self.attempt_seconds = calls.attempt_seconds(timeout, limit)
-        self._patience = _patience(timeout, limit)
+        usual = timeout == calls.settings.timeout and limit == DAY
+        self.attempt_seconds, self._patience = calls.usual_times if usual else calls.times(timeout, limit)
 
     def next_step(self) -> tuple[Connection, Method[Any], bytes, float]:
         """Returns the connection, method, request and timeout of the next gRPC call."""
