@@ -46,13 +46,9 @@ func New(options ...Option) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	links, err := newLinkPool(s)
-	if err != nil {
-		return nil, err
-	}
 	c := &Client{
 		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log,
-		links: links, operations: newSequencer(), disconnected: make(chan struct{}),
+		links: newLinkPool(s), operations: newSequencer(), disconnected: make(chan struct{}),
 	}
 	c.caller = s.caller.withDefaults()
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())

@@ -60,7 +60,7 @@ type link struct {
 }
 
 // newLink creates a link without connecting.
-func (p *linkPool) newLink(e *endpoint) (*link, error) {
+func (p *linkPool) newLink(e *endpoint) *link {
 	l := &link{pool: p, endpoint: e, tls: p.tls.current(), token: p.token.current()}
 	options := []grpc.DialOption{
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponseBytes), grpc.MaxCallSendMsgSize(maxRequestBytes)),
@@ -79,14 +79,10 @@ func (p *linkPool) newLink(e *endpoint) (*link, error) {
 	)
 	// With passthrough, the dialer looks the name up for every connection. gRPC's DNS resolver does so only every 30 s.
 	target := (&url.URL{Scheme: "passthrough", Path: "/" + e.address}).String()
-	calls, err := grpc.NewClient(target, options...)
-	if err != nil {
-		return nil, errorf(ErrInvalidArgument, "endpoint %s: %v", e.address, err)
-	}
-	waits, _ := grpc.NewClient(target, options...) // The same arguments have just been accepted.
-	l.calls, l.waits = &connection{calls, l}, &connection{waits, l}
+	create := func() (*grpc.ClientConn, error) { return grpc.NewClient(target, options...) }
+	l.calls, l.waits = &connection{link: l, create: create}, &connection{link: l, create: create}
 	l.staying, l.move = context.WithCancelCause(context.Background())
-	return l, nil
+	return l
 }
 
 func (l *link) dial(ctx context.Context, _ string) (net.Conn, error) {
@@ -190,18 +186,41 @@ func (l *link) explain(err *Error, token *loadedToken) *Error {
 }
 
 func (l *link) close() {
-	l.calls.grpc.Close()
-	l.waits.grpc.Close()
+	l.calls.close()
+	l.waits.close()
 }
 
 // connection is a gRPC connection of a link. It tells the pool whether it could connect.
 type connection struct {
+	link   *link
+	create func() (*grpc.ClientConn, error)
+
+	once sync.Once // Sets grpc or err, on first use or on close.
 	grpc *grpc.ClientConn
-	link *link
+	err  error
+}
+
+func (c *connection) prepare() error {
+	c.once.Do(func() {
+		var err error
+		if c.grpc, err = c.create(); err != nil {
+			c.err = errorf(ErrInvalidArgument, "endpoint %s: %v", c.link.endpoint.address, err)
+		}
+	})
+	return c.err
+}
+
+func (c *connection) close() {
+	if c.once.Do(func() { c.err = closedError("client") }); c.err == nil {
+		c.grpc.Close()
+	}
 }
 
 // Invoke returns an [Error], because only here is it known whether the request was sent.
 func (c *connection) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
+	if err := c.prepare(); err != nil {
+		return err
+	}
 	var remote peer.Peer // gRPC sets it only if the request was given to a connection.
 	err := c.grpc.Invoke(ctx, method, request, reply, append(slices.Clip(options), grpc.Peer(&remote))...)
 	if err == nil {
@@ -212,6 +231,9 @@ func (c *connection) Invoke(ctx context.Context, method string, request, reply a
 }
 
 func (c *connection) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	if err := c.prepare(); err != nil {
+		return nil, err
+	}
 	stream, err := c.grpc.NewStream(ctx, desc, method, options...)
 	c.link.pool.reached(c.link, !c.couldNotConnect(err))
 	return stream, err

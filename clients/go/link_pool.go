@@ -43,21 +43,16 @@ type linkPool struct {
 	closed      bool
 }
 
-func newLinkPool(s *settings) (*linkPool, error) {
+func newLinkPool(s *settings) *linkPool {
 	p := &linkPool{tls: s.tls, token: s.token, dialOptions: s.dialOptions, open: map[*link]bool{}, unreachable: map[*endpoint]bool{}}
 	for _, address := range s.endpoints {
 		p.endpoints = append(p.endpoints, &endpoint{address: address, lookup: s.lookup})
 	}
 	for i, e := range p.endpoints {
 		e.next = p.endpoints[(i+1)%len(p.endpoints)]
-		l, err := p.newLink(e) // Checks the address and the options.
-		if err != nil {
-			return nil, err
-		}
-		l.close()
 	}
 	p.current = p.endpoints[rand.N(len(p.endpoints))] // The clients of a fleet then spread over the members.
-	return p, nil
+	return p
 }
 
 // acquire returns the link for an attempt. The caller must release it. Even a link on which other calls succeed is
@@ -89,11 +84,9 @@ func (p *linkPool) add(e *endpoint) (*link, error) {
 		return nil, closedError("client")
 	}
 	p.tls.reload()
-	l, err := p.newLink(e)
-	if err == nil {
-		p.open[l] = true
-	}
-	return l, err
+	l := p.newLink(e)
+	p.open[l] = true
+	return l, nil
 }
 
 // share adds a user to a link that the caller has acquired.

@@ -137,16 +137,28 @@ func loadSettings(options []Option) (s *settings, err error) {
 	if s.timeout, err = parseTimeout(cmp.Or(s.get("STORE_TIMEOUT"), "5s")); err != nil {
 		return nil, err
 	}
-	// gRPC accepts options only if they have transport credentials, which the client's own would silently replace.
-	if conn, err := grpc.NewClient("passthrough:///unused", s.dialOptions...); err == nil {
-		conn.Close()
-		return nil, errorf(ErrInvalidArgument, "WithDialOptions has transport credentials; use WithTLSConfig instead")
+	if err := checkDialOptions(s.dialOptions); err != nil {
+		return nil, err
 	}
 	if s.tls, err = newTLSSource(s); err != nil {
 		return nil, err
 	}
 	s.token, err = newTokenSource(s)
 	return s, err
+}
+
+// checkDialOptions refuses transport credentials, which the client's own would silently replace. gRPC accepts options
+// only if they have some.
+func checkDialOptions(options []grpc.DialOption) error {
+	if len(options) == 0 {
+		return nil
+	}
+	conn, err := grpc.NewClient("passthrough:///unused", options...)
+	if err != nil {
+		return nil
+	}
+	conn.Close()
+	return errorf(ErrInvalidArgument, "WithDialOptions has transport credentials; use WithTLSConfig instead")
 }
 
 func invalid(name, value, expected string) error {
