@@ -47,6 +47,10 @@ final class Timer {
         return running;
     }
 
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
     /** The number of pending tasks, for tests. */
     int size() {
         return waiting.size();

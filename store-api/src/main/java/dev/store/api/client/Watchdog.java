@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -109,7 +110,7 @@ final class Watchdog {
     @GuardedBy("this")
     private void schedule(long dueNanos) {
         Check scheduled = next;
-        if (connection.isShutdown() || (scheduled != null && scheduled.dueNanos - dueNanos <= 0)) {
+        if (timer.isClosed() || (scheduled != null && scheduled.dueNanos - dueNanos <= 0)) {
             return;
         }
         if (scheduled != null) {
@@ -147,9 +148,16 @@ final class Watchdog {
     private boolean isOver(Wait wait, long now) {
         long waited = now - wait.sinceNanos;
         if (wait.giveUp == null) {
-            if (waited >= 2 * wait.patienceNanos && !connection.isConnected()) {
-                endpoint.connectsSlowly();
+            if (waited < 2 * wait.patienceNanos || connection.isConnected()) {
+                return false;
             }
+            ClientCall<?, ?> call = wait.repeatable;
+            if (call != null && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null) {
+                // The call is left on a connection that is closing, and that takes no health check.
+                abandon(wait);
+                return true;
+            }
+            endpoint.connectsSlowly();
             return false;
         }
         if (waited >= STREAM_CONNECT_NANOS && !connection.isConnected()) {
@@ -190,12 +198,14 @@ final class Watchdog {
 
     /** Fails the calls that are safe to repeat. */
     void abandonCalls() {
-        for (Wait wait : waits) {
-            if (wait.repeatable != null) {
-                long millis = (System.nanoTime() - wait.sinceNanos) / 1_000_000;
-                String text = endpoint.address() + " did not respond within " + millis / 1000.0 + " s";
-                wait.repeatable.cancel(text, new StoreException(ErrorCode.DEADLINE_EXCEEDED, text));
-            }
+        waits.forEach(this::abandon);
+    }
+
+    private void abandon(Wait wait) {
+        if (wait.repeatable != null) {
+            long millis = (System.nanoTime() - wait.sinceNanos) / 1_000_000;
+            String text = endpoint.address() + " did not respond within " + millis / 1000.0 + " s";
+            wait.repeatable.cancel(text, new StoreException(ErrorCode.DEADLINE_EXCEEDED, text));
         }
     }
 }

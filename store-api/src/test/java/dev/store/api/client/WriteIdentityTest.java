@@ -131,6 +131,19 @@ class WriteIdentityTest {
     }
 
     @Test
+    void aWriteDoesNotStayOnAHungConnectionThatARenewalHasRetired() throws Exception {
+        Path own = certificate("alice");
+        try (StoreClient client = builder().certificate(own, own).build()) {
+            client.kv().get("connect").join();
+            proxy.silence();
+            var put = client.timeout(Duration.ofSeconds(21)).kv().put("a", "1");
+            certificate("alice");
+
+            assertThat(put.join().revision()).isPositive();
+        }
+    }
+
+    @Test
     void aRenewedCertificateRepeatsTheWrite() throws Exception {
         Path own = certificate("alice");
         try (StoreClient client = builder().certificate(own, own).build()) {
