@@ -135,7 +135,8 @@ final class Testbed implements AutoCloseable {
                         Grant.of(Kind.KEYS, Action.READ, Action.WRITE).on(names),
                         Grant.of(Kind.SERVICES, Action.READ, Action.WRITE).on(names),
                         Grant.of(Kind.LOCKS, Action.READ, Action.WRITE).on(names),
-                        Grant.of(Kind.CONFIGURATION, Action.READ, Action.REVEAL).on(names))
+                        Grant.of(Kind.CONFIGURATION, Action.READ, Action.REVEAL).on(names),
+                        Grant.of(Kind.CONFIGURATION, Action.READ).on(Keys.prefix("store.traffic/" + PREFIX)))
                 .join();
         access.users().createWithoutPassword(USER, USER).join();
         access.mode(Mode.ENFORCE).join();
