@@ -17,6 +17,9 @@ func (p *linkPool) credentialCanChange() bool {
 func (p *linkPool) replaced(ctx context.Context, l *link, used *loadedToken) bool {
 	if used.value != "" {
 		p.token.reload(ctx, used)
+		for tries := 1; tries < refusedTokenReads && p.token.failure.Load() != nil && ctx.Err() == nil; tries++ {
+			p.token.reload(ctx, used)
+		}
 		return p.token.current() != used
 	}
 	p.tls.reload()

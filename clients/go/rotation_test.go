@@ -273,6 +273,22 @@ func TestTokenFuncIsAskedBeforeTheExpiry(t *testing.T) {
 	})
 }
 
+func TestOneFailureOfTheTokenFuncFailsNoCall(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		tokens := []string{f.token("old", "writer"), "", f.token("new", "writer")}
+		var calls atomic.Int32
+		client := f.client(store.WithTokenFunc(func(context.Context) (string, time.Time, error) {
+			if token := tokens[min(calls.Add(1)-1, 2)]; token != "" {
+				return token, time.Now().Add(time.Hour), nil
+			}
+			return "", time.Time{}, errors.New("the provider is down")
+		}))
+		f.ok(errOf(client.Put(f.ctx, "a", nil)))
+		must(pb.NewAccessClient(f.admin.Conn()).RevokeToken(f.ctx, &pb.RevokeTokenRequest{Name: f.namespace + "old"}))
+		f.ok(errOf(client.Put(f.ctx, "b", nil)))
+	})
+}
+
 func TestDialOptions(t *testing.T) {
 	parallel(t, func(f *fixture) {
 		var intercepted atomic.Int32

@@ -14,6 +14,8 @@ const (
 	// The client calls a TokenFunc at most every minTokenPause, and every tokenFuncInterval if its token has no expiry.
 	minTokenPause     = 500 * time.Millisecond
 	tokenFuncInterval = time.Minute
+	// After a refusal, a call waits for up to this many reads, in case one fails.
+	refusedTokenReads = 3
 )
 
 // TokenFunc returns a token and its expiry, which is zero if it is unknown. The client calls it before the first request,

@@ -128,7 +128,7 @@ def test_secrets_stay_out_of_caches_and_messages(client, admin, tmp_path, caplog
     eventually(lambda: not list(tmp_path.iterdir()))
     assert config.current.content == "correct-horse"
     client.config("g", "n", number)
-    assert "ValueError" in caplog.text and "horse" not in caplog.text + repr(config.current)
+    assert "ValueError at test_config.py:" in caplog.text and "horse" not in caplog.text + repr(config.current)
     client.config("g", "n", cache=tmp_path, cache_secrets=True)
     assert b"horse" in next(tmp_path.iterdir()).read_bytes()
 

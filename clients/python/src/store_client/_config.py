@@ -2,7 +2,9 @@
 
 import asyncio
 import math
+import os
 import re
+import traceback
 from collections import deque
 from collections.abc import Mapping
 from functools import partial
@@ -368,6 +370,7 @@ def _leads_to_secret(entry: pb.ConfigEntry) -> bool:
 
 
 def _reason(failure: BaseException, secret: bool) -> str:
-    """Describes a rejection within the member's limit. Parsers quote their input, so a secret gets only the type."""
-    text = type(failure).__name__ if secret else f"{type(failure).__name__}: {failure}"
+    """Describes a rejection within the member's limit. Parsers quote their input, so a secret gets only its place."""
+    places = [f" at {os.path.basename(at.filename)}:{at.lineno}" for at in traceback.extract_tb(failure.__traceback__)]
+    text = type(failure).__name__ + ("".join(places[-1:]) if secret else f": {failure}")
     return "".join(character if character.isprintable() else " " for character in text[:500])

@@ -12,10 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Routine changes cost an application nothing: no call fails, and no lock, registration or stream ends. The drivers' certificates
@@ -26,10 +25,25 @@ class RoutineChangesIT {
     private static final String NAME = Testbed.PREFIX;
     private static final Duration TTL = Duration.ofSeconds(15);
 
-    @ParameterizedTest
-    @CsvSource({"MEMBERS, CERTIFICATE", "BALANCER, CERTIFICATE", "NAME, TOKEN"})
-    void nothingFailsOrEnds(Topology topology, Testbed.Credential credential, @TempDir Path directory)
-            throws Exception {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void withAListOfMembers() throws Exception {
+        nothingFailsOrEnds(Topology.MEMBERS, Testbed.Credential.CERTIFICATE);
+    }
+
+    @Test
+    void behindABalancer() throws Exception {
+        nothingFailsOrEnds(Topology.BALANCER, Testbed.Credential.CERTIFICATE);
+    }
+
+    @Test
+    void withAHostName() throws Exception {
+        nothingFailsOrEnds(Topology.NAME, Testbed.Credential.TOKEN);
+    }
+
+    private void nothingFailsOrEnds(Topology topology, Testbed.Credential credential) throws Exception {
         try (Testbed bed = new Testbed(directory, topology, credential)) {
             Node first = bed.cluster.followers().get(0);
             bed.allowOnly(first);

@@ -93,6 +93,11 @@ final class Workload implements AutoCloseable {
 
     private boolean lock(Driver driver) {
         Request lock = driver.send("lock", name, ttl.toMillis());
+        try {
+            lock.response();
+        } catch (AssertionError e) {
+            throw new AssertionError("the lock is stuck: " + bed.admin.locks().get(name).join(), e);
+        }
         if (!succeeded(lock)) {
             return false;
         }
