@@ -1,6 +1,7 @@
 package dev.store.api.locks;
 
 import dev.store.api.client.Calls;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,28 @@ final class QueueEntries {
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
+    /**
+     * After this time, a cancelled call can no longer take effect, because members propose a write within 10 s or not at all. The
+     * exception is a paused member, which reads the request only when it resumes.
+     */
+    private static final Duration SETTLED = Duration.ofSeconds(15);
+
     private final Calls calls;
+    private final Duration settled;
     private final Map<Id, Integer> users = new HashMap<>();
     private final Map<Id, QueueEntryRemoval> removals = new HashMap<>();
 
     QueueEntries(Calls calls) {
+        this(calls, SETTLED);
+    }
+
+    QueueEntries(Calls calls, Duration settled) {
         this.calls = calls;
+        this.settled = settled;
+    }
+
+    Duration settled() {
+        return settled;
     }
 
     Calls calls() {

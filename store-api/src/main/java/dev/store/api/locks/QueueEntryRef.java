@@ -5,6 +5,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -16,10 +18,7 @@ import org.jspecify.annotations.Nullable;
  * request and then to the granted lock. Its user must always call {@link #leave}, which is idempotent.
  */
 final class QueueEntryRef {
-    /**
-     * After this time, a cancelled call can no longer take effect: members propose a write within 10 s or not at all.
-     */
-    private static final Duration SETTLED = Duration.ofSeconds(15);
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
     private final QueueEntries queueEntries;
     private final QueueEntries.Id id;
@@ -147,8 +146,14 @@ final class QueueEntryRef {
     /** Removes the entry again later, because a member that crashed may have forwarded the request that creates it. */
     private void scheduleRemoveAgain() {
         if (!settled) {
-            var unused = queueEntries.calls().after(SETTLED, this::removeAgain);
+            removeAgainAfter(Duration.ZERO);
         }
+    }
+
+    /** An entry that a paused member creates late would block the queue for as long as the shared lease lives. */
+    private void removeAgainAfter(Duration age) {
+        Duration delay = Collections.max(List.of(queueEntries.settled(), age.dividedBy(4)));
+        var unused = queueEntries.calls().after(delay, () -> removeAgain(age.plus(delay)));
     }
 
     boolean isLeft() {
@@ -170,9 +175,12 @@ final class QueueEntryRef {
         return new QueueEntryRemoval(queueEntries.calls(), shared, lease, () -> request.apply(as));
     }
 
-    private void removeAgain() {
+    private void removeAgain(Duration age) {
         if (!lease.remaining().isZero() && !queueEntries.calls().closed()) {
             queueEntries.clear(id, removal(0));
+            if (age.compareTo(LONGEST_PAUSE) < 0) {
+                removeAgainAfter(age);
+            }
         }
     }
 }

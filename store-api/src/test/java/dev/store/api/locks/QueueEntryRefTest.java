@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +107,21 @@ class QueueEntryRefTest {
         entry(removals).onResponse(1, expiredToken());
 
         assertThat(removals).hasSize(1);
+    }
+
+    @Test
+    void anEntryThatAPausedMemberMayStillCreateIsRemovedRepeatedly() throws InterruptedException {
+        Semaphore removals = new Semaphore(0);
+        QueueEntryRef entry = new QueueEntryRef(
+                new QueueEntries(store.calls(), Duration.ofMillis(1)), shared, shared.use().join(), "queue", "owner", token -> {
+                    removals.release();
+                    return CompletableFuture.completedFuture(null);
+                });
+
+        entry.onResponse(2, null);
+        entry.leave().join();
+
+        assertThat(removals.tryAcquire(5, 30, TimeUnit.SECONDS)).isTrue();
     }
 
     /** The cancelling thread may be delayed between requesting the entry's removal and the rest of the cleanup. */
