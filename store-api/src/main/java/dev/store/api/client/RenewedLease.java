@@ -20,6 +20,7 @@ final class RenewedLease implements Lease {
     private volatile long ttlNanos;
     private volatile long expiresNanos;
     private volatile boolean over;
+    private volatile boolean eager;
     private long dueNanos;
 
     /** Creates a handle for an existing lease with unknown TTL. {@link #first} completes after the first renewal. */
@@ -76,6 +77,11 @@ final class RenewedLease implements Lease {
         return Math.min(ttlNanos / 3, LONGEST_INTERVAL_NANOS);
     }
 
+    /** Makes the later renewals three times as frequent. */
+    void renewEagerly() {
+        eager = true;
+    }
+
     void due(long nanos) {
         dueNanos = nanos;
     }
@@ -84,7 +90,7 @@ final class RenewedLease implements Lease {
     void renewed(long newTtlNanos, long sentNanos) {
         ttlNanos = newTtlNanos;
         expiresNanos = sentNanos + newTtlNanos;
-        dueNanos = sentNanos + intervalNanos(newTtlNanos);
+        dueNanos = sentNanos + intervalNanos(eager ? newTtlNanos / 3 : newTtlNanos);
         if (!first.isDone()) {
             scope.context.complete(() -> first.complete(this), scope.settings.timeoutNanos());
         }

@@ -2,6 +2,7 @@ package dev.store.cli.locks;
 
 import dev.store.api.client.Bytes;
 import dev.store.api.client.Lease;
+import dev.store.api.client.Renewals;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.locks.HeldLock;
@@ -87,6 +88,7 @@ public abstract class HoldingCommand extends StreamCommand {
             return holdUntilShutdown(lock);
         }
         Lease lease = LockLeases.of(lock);
+        Renewals.makeEager(lease);
         return new ProcessUnderLock(context, lock, graceMillis, lease.ttl(), lease::remaining).run(command);
     }
 

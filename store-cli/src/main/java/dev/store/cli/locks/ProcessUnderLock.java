@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Runs a job, which is a command with all processes that it starts, under a lock. One thread watches the job, stops it and then releases
  * the lock, so the lock is never released while the job runs.
  *
- * <p>A lease that is not renewed expires without this process. It is renewed when two thirds of its TTL remain, and the second third
+ * <p>A lease that is not renewed expires without this process. It is renewed after each ninth of its TTL, and more than half
  * is left for retries, for example during a leader election. The job gets SIGTERM in the last third, and SIGKILL shortly before its end.
  */
 final class ProcessUnderLock {
