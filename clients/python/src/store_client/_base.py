@@ -79,6 +79,10 @@ class BaseHandle:
     @property
     def error(self) -> Exception | None:
         """The reason for which the resource was lost or has stopped for good; otherwise None."""
+        try:
+            self._resource.check_process()
+        except RuntimeError as error:
+            return self._resource.error or error
         return self._resource.error
 
     @property

@@ -21,6 +21,7 @@ asyncio.run(async_client.get("k"))
 
 def child():
     assert not lock.valid
+    assert isinstance(watch.error, RuntimeError)
     for use in (watch.next, lock.wait_lost, lambda: own.current):
         with raises(RuntimeError, "parent process"):
             use()
