@@ -39,7 +39,8 @@ class CallerRulesTest {
                         "KeyManager.java",
                         "MemberService.java",
                         "PeerCallbackService.java",
-                        "RolloutStatusCollector.java");
+                        "RolloutStatusCollector.java",
+                        "SubscriberSurvey.java");
     }
 
     private static List<String> filesWith(Pattern pattern) throws IOException {

@@ -113,7 +113,12 @@ class QueueEntryRefTest {
     void anEntryThatAPausedMemberMayStillCreateIsRemovedRepeatedly() throws InterruptedException {
         Semaphore removals = new Semaphore(0);
         QueueEntryRef entry = new QueueEntryRef(
-                new QueueEntries(store.calls(), Duration.ofMillis(1)), shared, shared.use().join(), "queue", "owner", token -> {
+                new QueueEntries(store.calls(), Duration.ofMillis(1)),
+                shared,
+                shared.use().join(),
+                "queue",
+                "owner",
+                token -> {
                     removals.release();
                     return CompletableFuture.completedFuture(null);
                 });

@@ -60,6 +60,14 @@ final class UsageGrowth {
         }
     }
 
+    /** The growth of a transaction of records whose conditions hold. */
+    private UsageGrowth(String namespace, List<TxnOp> operations) {
+        scope = Scope.records(namespace);
+        znodes = ZnodeCommand.getDefaultInstance();
+        leases = 0;
+        addBranch(operations);
+    }
+
     private void addBranch(List<TxnOp> operations) {
         Branch branch = new Branch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         Set<List<String>> deleted = isOfRecords() ? QuotaExemptions.deletedEntries(operations) : Set.of();
@@ -149,9 +157,7 @@ final class UsageGrowth {
 
     /** What a transaction of records adds if its conditions hold. Unlike {@link #net}, it can be negative. */
     static StorageUsage effect(String namespace, List<TxnOp> operations, KeyspaceView view) {
-        UsageGrowth growth = new UsageGrowth(
-                namespace, Command.newBuilder().setArea(Area.AREA_RECORDS).build());
-        growth.addBranch(operations);
+        UsageGrowth growth = new UsageGrowth(namespace, operations);
         Branch branch = growth.branches.get(0);
         StorageUsage sum = StorageUsage.NONE;
         for (Put put : branch.puts) {

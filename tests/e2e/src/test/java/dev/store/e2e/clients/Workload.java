@@ -96,7 +96,8 @@ final class Workload implements AutoCloseable {
         try {
             lock.response();
         } catch (AssertionError e) {
-            throw new AssertionError("the lock is stuck: " + bed.admin.locks().describe(name).join(), e);
+            throw new AssertionError(
+                    "the lock is stuck: " + bed.admin.locks().describe(name).join(), e);
         }
         if (!succeeded(lock)) {
             return false;
