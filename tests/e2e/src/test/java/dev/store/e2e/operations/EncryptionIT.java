@@ -61,6 +61,10 @@ class EncryptionIT {
             writeNode(next);
             awaitTaken(cluster, 2);
             after.awaitMore(20);
+            // The members' connections still use the first CA's certificates, so all of them are replaced at once.
+            write("ca.crt", next.getCertificatePEM());
+            awaitTaken(cluster, 3);
+            after.awaitMore(20);
             after.stop();
             assertThat(after.failures).isEmpty();
         }
