@@ -18,9 +18,9 @@
     <disallow pkg="org.apache.ratis"/>
     <disallow pkg="org.rocksdb"/>
     <disallow pkg="dev.store"/>
-    <!-- This test of the client's internals needs real members, so it is in store-server. -->
+    <!-- These tests of the client's internals need real members, so they are in store-server. -->
     <subpackage name="client">
-      <file name="RebalancerTest">
+      <file name="(Rebalancer|RoutineChanges)Test" regex="true">
         <allow pkg="dev.store.server.testing"/>
       </file>
     </subpackage>

@@ -92,8 +92,8 @@ class OneAddressTest {
 
     @Test
     void aNameIsLookedUpAgainWhileItsAddressDoesNotRespond() throws Exception {
-        InetAddress good = InetAddress.getByName("127.0.0.1");
-        InetAddress stopped = InetAddress.getByName("127.0.0.2");
+        InetAddress good = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        InetAddress stopped = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         AtomicReference<InetAddress> next = new AtomicReference<>(stopped);
         ChannelFactory channels = new ChannelFactory(InsecureChannelCredentials.create(), 10);
         String address = "store.test:" + balancer.port();

@@ -6,6 +6,7 @@ import dev.store.harness.Ports;
 import dev.store.harness.ProxiedConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class ClientNetwork implements AutoCloseable {
                             : open(member, "127.0.0.1", Ports.free()));
         }
         balancer = topology == Topology.BALANCER
-                ? FaultProxy.open(new InetSocketAddress("127.0.0.1", port), this::balance)
+                ? FaultProxy.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::balance)
                 : null;
         Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         writeHosts();
