@@ -1,6 +1,7 @@
 package dev.store.kubernetes;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Ints;
 import dev.store.api.Limits;
 import io.fabric8.kubernetes.api.model.Service;
@@ -8,15 +9,16 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressServiceBackend;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceBackendPort;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The annotations with which a Service chooses how it is imported. The values are valid only without a {@link #mistake}. */
 record ImportSettings(Service service) {
@@ -26,7 +28,6 @@ record ImportSettings(Service service) {
     static final String INGRESS = "ingress";
 
     private static final String BOTH_FAMILIES = "both";
-    private static final Set<String> OWN_METADATA = Set.of(Ownership.CLUSTER_METADATA, Ownership.NAMESPACE_METADATA);
 
     String address() {
         return Labels.annotation(service, Labels.ADDRESS);
@@ -115,9 +116,41 @@ record ImportSettings(Service service) {
                         "a whole number from 1 to " + Limits.INSTANCE_WEIGHT))
                 .or(() -> check(Labels.VERSION_LABEL, Names::isLabelName, "the name of a pod label"))
                 .or(() -> metadata().keySet().stream()
-                        .filter(OWN_METADATA::contains)
+                        .filter(Ownership.METADATA::contains)
                         .findFirst()
-                        .map(name -> "the sync sets the metadata " + name + "; remove " + Labels.META_PREFIX + name));
+                        .map(name -> "the sync sets the metadata " + name + "; remove " + Labels.META_PREFIX + name))
+                .or(this::textMistake);
+    }
+
+    /** Store would reject these tags and metadata, and with them every change of an instance's health. */
+    private Optional<String> textMistake() {
+        List<String> tags = tags();
+        Map<String, String> metadata = metadata();
+        int maxMetadata = Limits.INSTANCE_METADATA - Ownership.METADATA.size();
+        int bytes = Stream.of(tags, metadata.keySet(), metadata.values())
+                .flatMap(Collection::stream)
+                .mapToInt(Utf8::encodedLength)
+                .sum();
+        if (tags.size() > Limits.INSTANCE_TAGS || metadata.size() > maxMetadata || bytes > Limits.INSTANCE_BYTES) {
+            return Optional.of("an instance can have %d tags and %d metadata items, in %d bytes"
+                    .formatted(Limits.INSTANCE_TAGS, maxMetadata, Limits.INSTANCE_BYTES));
+        }
+        if (!tags.stream().allMatch(tag -> isLine(tag, Limits.TAG_CHARACTERS))) {
+            return Optional.of("each tag in " + Labels.TAGS + " must be " + lineOf(Limits.TAG_CHARACTERS));
+        }
+        return metadata.entrySet().stream()
+                .filter(item -> !isLine(item.getValue(), Limits.METADATA_VALUE_CHARACTERS))
+                .findFirst()
+                .map(item ->
+                        Labels.META_PREFIX + item.getKey() + " must be " + lineOf(Limits.METADATA_VALUE_CHARACTERS));
+    }
+
+    private static boolean isLine(String text, int maxCharacters) {
+        return text.length() <= maxCharacters && text.chars().noneMatch(Character::isISOControl);
+    }
+
+    private static String lineOf(int maxCharacters) {
+        return "at most " + maxCharacters + " characters, without line breaks or other control characters";
     }
 
     private Optional<String> addressMistake() {

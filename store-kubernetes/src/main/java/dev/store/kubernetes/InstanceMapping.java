@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 /** Maps the endpoints of a Kubernetes Service to Store instances. */
 final class InstanceMapping {
     static final String CHECK = "kubernetes";
+
+    /** The metadata that Store adds while an operator drains an instance. */
+    static final String DRAIN_REASON = "consul-maintenance-reason";
+
     private static final Pattern PROTOCOL = Pattern.compile("[a-z0-9+.-]{1,32}");
 
     /** An instance, and the status of its reported check. */
@@ -62,6 +66,7 @@ final class InstanceMapping {
                 .putAllMetadata(settings.metadata())
                 .putMetadata(Ownership.CLUSTER_METADATA, cluster)
                 .putMetadata(Ownership.NAMESPACE_METADATA, service.getMetadata().getNamespace())
+                .putMetadata(Ownership.SETTINGS_METADATA, LastValidSettings.record(service))
                 .addChecks(Check.newBuilder().setName(CHECK).setReported(ReportedCheck.getDefaultInstance()))
                 .build();
         this.problems = problems;

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
+import java.util.Set;
 
 /**
  * The labels, annotations and metadata that mark an object as written by one sync. Each mark includes the cluster's
@@ -21,6 +22,10 @@ record Ownership(String cluster, String storeNamespace, String targetNamespace) 
     static final String MANAGER = "store-sync";
     static final String CLUSTER_METADATA = "kubernetes-cluster";
     static final String NAMESPACE_METADATA = "kubernetes-namespace";
+    static final String SETTINGS_METADATA = "kubernetes-annotations";
+
+    /** The metadata that the sync sets on imported instances. */
+    static final Set<String> METADATA = Set.of(CLUSTER_METADATA, NAMESPACE_METADATA, SETTINGS_METADATA);
 
     /** The name of the election's lock, and the registration id of imported instances. */
     String syncName() {

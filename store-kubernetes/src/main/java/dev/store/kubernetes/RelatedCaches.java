@@ -44,7 +44,7 @@ final class RelatedCaches implements AutoCloseable {
             if (cache.hasFailed()) {
                 problems.add(
                         "CannotWatch",
-                        "the instances stay as they are until the sync can list and watch " + kind
+                        "the annotations apply only once the sync can list and watch " + kind
                                 + "; check its RBAC role");
             }
             return Optional.empty();

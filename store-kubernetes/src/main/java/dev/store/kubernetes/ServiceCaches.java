@@ -44,10 +44,10 @@ final class ServiceCaches implements AutoCloseable {
         return slices;
     }
 
-    /** The name in Store of a slice's Service; empty if it is not imported. */
-    String storeName(EndpointSlice slice) {
-        Service service = services.get(serviceKey(slice));
-        return service == null ? "" : InstanceMapping.storeName(service);
+    /** The Service of a slice; empty if it is not imported. */
+    Optional<Service> importedService(EndpointSlice slice) {
+        return Optional.ofNullable(services.get(serviceKey(slice)))
+                .filter(service -> !InstanceMapping.storeName(service).isEmpty());
     }
 
     /** The slices of an imported Service. They are read from the API server if one was cached before the opt-in. */
@@ -98,7 +98,7 @@ final class ServiceCaches implements AutoCloseable {
     private void trimSlice(EndpointSlice slice) {
         if (Ownership.isExported(slice)
                 || !Labels.label(slice, Labels.SYNC).isEmpty()
-                || !storeName(slice).isEmpty()) {
+                || importedService(slice).isPresent()) {
             InstanceMapping.trim(slice);
         } else {
             slice.getMetadata().setLabels(Map.of(Labels.SLICE_SERVICE, Labels.label(slice, Labels.SLICE_SERVICE)));

@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceImporter implements Reconciler {
     private static final int CONCURRENT_WRITES = 32;
+    private static final String INVALID = "invalid";
 
     private final SyncContext context;
     private final ObjectCache<Service> services;
     private final ObjectCache<EndpointSlice> slices;
     private final ServiceChanges changes;
     private final Function<String, List<Service>> servicesByStoreName;
+    private final Function<String, List<Service>> servicesByValidity;
+    private final LastValidSettings lastValid = new LastValidSettings();
     private final ServiceCaches caches;
     private final RelatedCaches related;
     private volatile Consumer<String> listener = name -> {};
@@ -50,6 +53,7 @@ final class ServiceImporter implements Reconciler {
         this.slices = caches.slices();
         this.changes = changes;
         servicesByStoreName = services.index("store-name", InstanceMapping::storeName);
+        servicesByValidity = services.index("validity", service -> isInvalid(service) ? INVALID : "");
         related = new RelatedCaches(context.kubernetes(), name -> listener.accept(name));
     }
 
@@ -57,7 +61,9 @@ final class ServiceImporter implements Reconciler {
     public void watch(Consumer<String> changed) {
         listener = changed;
         services.onChange(InstanceMapping::storeName, changed);
-        slices.onChange(caches::storeName, changed);
+        services.onChange(this::nameInUse, changed);
+        slices.onChange(
+                slice -> caches.importedService(slice).map(this::nameInUse).orElse(""), changed);
         changes.onChange(name -> {
             if (changes.imported().contains(name)) {
                 changed.accept(name);
@@ -72,6 +78,7 @@ final class ServiceImporter implements Reconciler {
 
     @Override
     public Set<String> keys() {
+        lastValid.retain(services.keys(InstanceMapping::idPrefix)::contains);
         Set<String> keys = services.keys(InstanceMapping::storeName);
         keys.addAll(changes.imported());
         return keys;
@@ -79,11 +86,11 @@ final class ServiceImporter implements Reconciler {
 
     @Override
     public void reconcile(String name, Problems problems) {
-        List<Service> sources = servicesByStoreName.apply(name);
+        ResolveResponse current = context.store().service(name);
+        List<Service> sources = sources(name, current);
         related.releaseUnused(name, sources);
         Set<String> undecided = new HashSet<>();
-        Map<String, InstanceMapping.Imported> desired = desired(sources, undecided, problems);
-        ResolveResponse current = context.store().service(name);
+        Map<String, InstanceMapping.Imported> desired = desired(name, sources, undecided, problems);
         Map<String, InstanceState> existing = new HashMap<>();
         List<Instance> obsolete = new ArrayList<>();
         for (InstanceState state : current.getInstancesList()) {
@@ -117,47 +124,81 @@ final class ServiceImporter implements Reconciler {
         }
     }
 
+    private static boolean isInvalid(Service service) {
+        return !InstanceMapping.storeName(service).isEmpty()
+                && new ImportSettings(service).mistake().isPresent();
+    }
+
+    /** The Store service that has the instances of a Service. */
+    private String nameInUse(Service service) {
+        return InstanceMapping.storeName(
+                isInvalid(service) ? lastValid.of(service).orElse(service) : service);
+    }
+
+    /** The Services whose annotations ask for a name, or did so when they were last valid; the oldest first. */
+    private List<Service> sources(String name, ResolveResponse current) {
+        current.getInstancesList().stream()
+                .map(InstanceState::getInstance)
+                .filter(context.ownership()::owns)
+                .forEach(lastValid::recover);
+        List<Service> sources = new ArrayList<>(servicesByStoreName.apply(name));
+        servicesByValidity.apply(INVALID).stream()
+                .filter(service -> !InstanceMapping.storeName(service).equals(name)
+                        && nameInUse(service).equals(name))
+                .forEach(sources::add);
+        sources.sort(
+                Comparator.comparing((Service service) -> service.getMetadata().getCreationTimestamp())
+                        .thenComparing(InstanceMapping::idPrefix));
+        return sources;
+    }
+
     /**
      * Services share a name only by annotation. If default names collide, as for a-b/c and b/c-a, the oldest wins.
      *
      * @param undecided receives the id prefixes of the Services whose instances are not known yet
      */
     private Map<String, InstanceMapping.Imported> desired(
-            List<Service> sources, Set<String> undecided, Problems problems) {
-        List<Service> oldestFirst = new ArrayList<>(sources);
-        oldestFirst.sort(
-                Comparator.comparing((Service service) -> service.getMetadata().getCreationTimestamp())
-                        .thenComparing(InstanceMapping::idPrefix));
+            String name, List<Service> sources, Set<String> undecided, Problems problems) {
         Map<String, InstanceMapping.Imported> desired = new TreeMap<>();
         boolean defaultNameTaken = false;
-        for (Service service : oldestFirst) {
-            problems.about(service);
-            Labels.warnOfIgnored(service, problems);
-            boolean defaultName = Labels.annotation(service, Labels.SERVICE).isEmpty();
-            Optional<String> mistake = new ImportSettings(service).mistake();
-            if (mistake.isPresent()) {
-                problems.add("InvalidSetting", mistake.get());
-            } else if (defaultName && defaultNameTaken) {
-                problems.add("NameConflict", "another Service has the same name in Store; set " + Labels.SERVICE);
-            } else {
-                defaultNameTaken |= defaultName;
-                Optional<RelatedObjects> objects = related.of(service, problems);
-                if (objects.isPresent()) {
-                    desired.putAll(InstanceMapping.map(
-                            service,
-                            caches.slicesOf(service),
-                            objects.get(),
-                            context.ownership().cluster(),
-                            problems));
-                } else {
-                    undecided.add(InstanceMapping.idPrefix(service));
-                }
+        for (Service source : sources) {
+            problems.about(source);
+            Labels.warnOfIgnored(source, problems);
+            Optional<String> mistake = new ImportSettings(source).mistake();
+            mistake.ifPresent(text -> problems.add("InvalidSetting", text));
+            Optional<Service> last = lastValid.of(source).filter(service -> InstanceMapping.storeName(service)
+                    .equals(name));
+            Service service = mistake.isEmpty() ? source : last.orElse(null);
+            if (service == null) {
+                continue;
             }
+            boolean defaultName = Labels.annotation(service, Labels.SERVICE).isEmpty();
+            if (defaultName && defaultNameTaken) {
+                problems.add("NameConflict", "another Service has the same name in Store; set " + Labels.SERVICE);
+                continue;
+            }
+            defaultNameTaken |= defaultName;
+            instancesOf(service, problems)
+                    .or(() -> last.flatMap(previous -> instancesOf(previous, problems)))
+                    .ifPresentOrElse(desired::putAll, () -> undecided.add(InstanceMapping.idPrefix(source)));
         }
         return desired;
     }
 
-    /** An instance stays if its namespace is not watched, or while its Service has a mistyped setting. */
+    /** Empty while the objects that the Service's annotations need are not listed. */
+    private Optional<Map<String, InstanceMapping.Imported>> instancesOf(Service service, Problems problems) {
+        return related.of(service, problems).map(objects -> {
+            lastValid.remember(service);
+            return InstanceMapping.map(
+                    service,
+                    caches.slicesOf(service),
+                    objects,
+                    context.ownership().cluster(),
+                    problems);
+        });
+    }
+
+    /** An instance stays if its namespace is not watched, or while its Service has invalid settings and no known valid ones. */
     private boolean isRemovable(Instance instance, Problems problems) {
         List<String> id = Splitter.on('/').splitToList(instance.getId());
         String watched = context.options().kubeNamespace;
@@ -166,9 +207,7 @@ final class ServiceImporter implements Reconciler {
         }
         String key = id.get(0) + "/" + id.get(1);
         Service service = services.get(key);
-        if (service != null
-                && !InstanceMapping.storeName(service).isEmpty()
-                && new ImportSettings(service).mistake().isPresent()) {
+        if (service != null && isInvalid(service) && lastValid.of(service).isEmpty()) {
             problems.add("RemovalDeferred", "the instances of " + key + " stay until its settings are valid");
             return false;
         }
@@ -223,7 +262,7 @@ final class ServiceImporter implements Reconciler {
         Instance.Builder registered = current.getInstance().toBuilder();
         if (current.getOverride().getDraining()) {
             registered.setDraining(wanted.instance().getDraining());
-            registered.removeMetadata("consul-maintenance-reason");
+            registered.removeMetadata(InstanceMapping.DRAIN_REASON);
         } else if (current.getDrainedByNode()) {
             registered.clearDraining();
         }

@@ -32,8 +32,7 @@ public final class SyncMain {
             System.err.println("error: " + e.getMessage() + "\nSee `store kubernetes sync --help`.");
             System.exit(CommandLine.ExitCode.USAGE);
         } catch (IOException e) {
-            System.err.println(
-                    "error: cannot listen on " + options.listen + ": " + e.getMessage() + "; change --listen");
+            System.err.println("error: " + e.getMessage() + "; change --listen");
             System.exit(CommandLine.ExitCode.SOFTWARE);
         }
     }
@@ -43,7 +42,7 @@ public final class SyncMain {
                 KubernetesConnection kubernetes = KubernetesConnection.open(options)) {
             SyncContext context = SyncContext.of(options, store.calls(), kubernetes.client());
             Election election = new Election(context, store);
-            try (StatusServer server = new StatusServer(options.listenAddress(), election, context.metrics())) {
+            try (StatusServer server = new StatusServer(options.listenAddresses(), election, context.metrics())) {
                 Thread main = Thread.currentThread();
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> resign(election, main)));
                 election.run();

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,11 @@ import picocli.CommandLine.Option;
         abbreviateSynopsis = true,
         description = "Sync services and configuration between a Kubernetes cluster and a Store namespace.")
 final class SyncOptions {
+    private static final String DEFAULT_LISTEN = "127.0.0.1:7404";
+
+    /** The default is also the ZooKeeper port of a local cluster's first node. */
+    private static final String FALLBACK_LISTEN = "127.0.0.1:7405";
+
     private static final int MAX_REMOVALS = 100_000;
     private static final int PROBES_BEFORE_RESIGNING = 6;
 
@@ -99,8 +105,10 @@ final class SyncOptions {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "Address of /livez, /readyz and /metrics. Default: ${DEFAULT-VALUE}.")
-    String listen = "127.0.0.1:7404";
+            description = "Address of /livez, /readyz and /metrics. Default: " + DEFAULT_LISTEN + ", or "
+                    + FALLBACK_LISTEN + " if that is in use.")
+    @Nullable
+    String listen;
 
     @Option(
             names = "--leader-ttl",
@@ -161,7 +169,7 @@ final class SyncOptions {
         resignAfter();
         leaderTtl();
         resync();
-        listenAddress();
+        listenAddresses();
     }
 
     Duration leaderTtl() {
@@ -180,7 +188,14 @@ final class SyncOptions {
         return duration("--resync", resync);
     }
 
-    InetSocketAddress listenAddress() {
+    /** The addresses to try, in order. */
+    List<InetSocketAddress> listenAddresses() {
+        return (listen == null ? Stream.of(DEFAULT_LISTEN, FALLBACK_LISTEN) : Stream.of(listen))
+                .map(SyncOptions::listenAddress)
+                .toList();
+    }
+
+    private static InetSocketAddress listenAddress(String listen) {
         try {
             HostPort address = HostPort.parse(listen, null);
             return new InetSocketAddress(address.host(), address.port());

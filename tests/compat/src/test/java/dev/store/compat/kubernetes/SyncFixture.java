@@ -103,14 +103,23 @@ final class SyncFixture implements AutoCloseable {
 
     SyncReplica start(Path config, String clusterName, String... flags) {
         int port = Ports.free();
+        return start(
+                config,
+                clusterName,
+                port,
+                Stream.concat(Stream.of("--listen=127.0.0.1:" + port), Stream.of(flags))
+                        .toList());
+    }
+
+    /** @param port the port on which the sync is expected to listen */
+    SyncReplica startWithoutListen(String clusterName, int port) {
+        return start(kubeconfig, clusterName, port, List.of());
+    }
+
+    private SyncReplica start(Path config, String clusterName, int port, List<String> flags) {
         List<String> arguments = new ArrayList<>(List.of(
-                "kubernetes",
-                "sync",
-                "--namespace=shop",
-                "--cluster-name=" + clusterName,
-                "--kubeconfig=" + config,
-                "--listen=127.0.0.1:" + port));
-        arguments.addAll(List.of(flags));
+                "kubernetes", "sync", "--namespace=shop", "--cluster-name=" + clusterName, "--kubeconfig=" + config));
+        arguments.addAll(flags);
         if (arguments.stream().noneMatch(flag -> flag.startsWith("--target-namespace"))) {
             arguments.add("--kube-namespace=" + namespace);
         }

@@ -130,11 +130,12 @@ class SyncIT {
         sync.awaitInstances("typo", "10.1.3.1");
         sync.patch("services/typo", "{metadata: {annotations: {'store.dev/service': 'a b'}}}");
         sync.awaitEvent("typo", "InvalidSetting", "store.dev/service");
-        sync.eventually(() -> assertThat(replica.log()).contains("import typo: RemovalDeferred"));
-        assertThat(sync.instances("typo")).hasSize(1);
+        sync.plane.kubelet().runPod(sync.namespace, "typo-1", Map.of("app", "typo"), "10.1.3.2", "a");
+        sync.awaitInstances("typo", "10.1.3.1", "10.1.3.2");
+        assertThat(sync.instances("typo-" + sync.namespace)).isEmpty();
 
         sync.patch("services/typo", "{metadata: {annotations: null}}");
-        sync.awaitInstances("typo-" + sync.namespace, "10.1.3.1");
+        sync.awaitInstances("typo-" + sync.namespace, "10.1.3.1", "10.1.3.2");
         sync.awaitInstances("typo");
     }
 

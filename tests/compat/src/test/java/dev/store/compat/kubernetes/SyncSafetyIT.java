@@ -18,6 +18,8 @@ import dev.store.harness.Cluster;
 import dev.store.harness.Node;
 import dev.store.network.TcpProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,49 @@ class SyncSafetyIT {
     void stop() {
         sync.close();
         cluster.close();
+    }
+
+    @Test
+    void instancesFollowTheirPodsWithTheLastValidAnnotationsAlsoAfterARestart() {
+        Map.of("weight", "30", "tags", "a,b", "meta-team", "pay")
+                .forEach((name, value) -> sync.annotate("services/web", name, value));
+        SyncReplica first = sync.start("east", FLAGS);
+        sync.awaitInstances("web", "10.1.0.1");
+        TestKubelet kubelet = sync.plane.kubelet();
+
+        sync.annotate("services/web", "meta-team", "two\\nlines");
+        sync.awaitEvent("web", "InvalidSetting", "line breaks");
+        kubelet.setReady(sync.namespace, "web-0", false);
+        sync.eventually(() -> assertThat(sync.store
+                        .services()
+                        .resolve(ServiceQuery.of("web"))
+                        .join()
+                        .instances())
+                .isEmpty());
+
+        first.close();
+        Map.of("service", "a b", "weight", "heavy")
+                .forEach((name, value) -> sync.annotate("services/web", name, value));
+        var unused = sync.start("east", FLAGS);
+        kubelet.remove(sync.namespace, "web-0");
+        sync.awaitInstances("web");
+        kubelet.runPod(sync.namespace, "web-1", Map.of("app", "web"), "10.1.0.2", "a");
+
+        sync.awaitInstances("web", "10.1.0.2");
+        ServiceInstance pod = sync.instances("web").get(0);
+        assertThat(List.of(pod.weight(), pod.tags(), pod.metadata().getOrDefault("team", "")))
+                .containsExactly(30, List.of("a", "b"), "pay");
+    }
+
+    /** The tests of this package have a network namespace of their own. */
+    @Test
+    void theSyncStartsBesideTheZooKeeperPortOfALocalCluster() throws IOException {
+        try (ServerSocket zooKeeper = new ServerSocket(7404, 1, InetAddress.getLoopbackAddress())) {
+            SyncReplica replica = sync.startWithoutListen("east", 7405);
+
+            sync.eventually(() -> assertThat(replica.status("/readyz")).isEqualTo(200));
+            assertThat(replica.log()).contains("cannot listen on 127.0.0.1:7404", "using 127.0.0.1:7405");
+        }
     }
 
     @Test
