@@ -113,6 +113,12 @@ public final class GatewayResources implements ProxyResources {
     }
 
     @Override
+    public boolean fetchesKeys() {
+        return servedChecks.issuers().stream()
+                .anyMatch(issuer -> !issuer.getJwksUrl().isEmpty());
+    }
+
+    @Override
     public boolean hasPreviousFilters() {
         return !servedChecks.equals(currentChecks);
     }

@@ -52,6 +52,11 @@ public interface ProxyResources {
         return true;
     }
 
+    /** Whether the JWT filter fetches keys from a URL. */
+    default boolean fetchesKeys() {
+        return false;
+    }
+
     /** Whether filters have parts that only older routes need. */
     default boolean hasPreviousFilters() {
         return false;

@@ -371,13 +371,14 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     }
 
     private void writeAll() {
-        for (AckState ackState : ackStates.values()) {
-            write(ackState);
-        }
+        ackStates.values().forEach(this::write);
     }
 
-    private void write(@Nullable AckState ackState) {
-        while (ackState != null && isWritable() && !order.waitsForClusters(ackState)) {
+    private void write(AckState ackState) {
+        while ((proxy == null
+                        || !proxy.holds(ackState.kind(), context.nanoClock().getAsLong()))
+                && isWritable()
+                && !order.waitsForClusters(ackState)) {
             // The revision is read before the resources, so that they are at least that new.
             A response = next(ackState, context.freshness().reached());
             if (response == null) {

@@ -29,6 +29,7 @@ final class ProxySubscriptions {
     private final Map<ResourceKind, AckState> ackStates;
     private final XdsClientRegistry registry;
     private final XdsClientRegistry.Subscriber subscriber;
+    private final JwtFilterPacing pacing;
 
     /** The clusters that the newest routes and listeners do not lead to. */
     private final Set<String> obsolete = new HashSet<>();
@@ -36,10 +37,7 @@ final class ProxySubscriptions {
     /** When the proxy accepted routes and listeners without a cluster. The keys are a subset of {@link #obsolete}. */
     private final Map<String, Long> unusedSinceNanos = new HashMap<>();
 
-    /**
-     * When an update of filters was last in flight. A new JWT filter fetches its keys, and Envoy 1.40 can crash if the filter is replaced
-     * during that fetch. Previous issuers therefore stay for the grace period after this time.
-     */
+    /** When an update of filters was last in flight. Previous issuers stay for the grace period after this time. */
     private long filtersChangedNanos;
 
     private Set<String> namespaces = Set.of();
@@ -54,6 +52,7 @@ final class ProxySubscriptions {
         this.ackStates = ackStates;
         this.registry = registry;
         this.subscriber = stream::namespaceChanged;
+        this.pacing = new JwtFilterPacing(proxy);
     }
 
     ProxyResources resources() {
@@ -146,6 +145,15 @@ final class ProxySubscriptions {
         if (subscription.names().contains(name) && !name.equals(MetricsListener.READY_CLUSTER)) {
             obsolete.add(name);
         }
+    }
+
+    /** Whether the updates of a resource type must wait for a later tick. */
+    boolean holds(ResourceKind kind, long nowNanos) {
+        boolean held = pacing.holds(kind, ackStates.get(ResourceKind.FILTER), nowNanos);
+        if (held) {
+            registry.wakeAtNextTick(stream);
+        }
+        return held;
     }
 
     /** Removes what only older routes needed, updates the proxy's readiness, and returns whether there is more to send. */

@@ -108,6 +108,13 @@ final class XdsSubscription {
         return versionedResources;
     }
 
+    /** The version of one resource that the client has; null if it has none. */
+    @Nullable
+    VersionedResource sent(String name) {
+        SubscribedResource item = items.get(name);
+        return item == null ? null : item.sent();
+    }
+
     /** Visits the resources that the client has, in name order. */
     void forEachSent(BiConsumer<ResourceName, VersionedResource> to) {
         items.values().stream()
