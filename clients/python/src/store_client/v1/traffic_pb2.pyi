@@ -117,6 +117,7 @@ class TrafficPolicy(google.protobuf.message.Message):
     HEALTH_PATHS_FIELD_NUMBER: builtins.int
     CONNECTION_IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
     KEEP_DOUBLE_SLASHES_FIELD_NUMBER: builtins.int
+    CONSENT_FIELD_NUMBER: builtins.int
     service: builtins.str
     """The registered name of the service."""
     @property
@@ -160,6 +161,11 @@ class TrafficPolicy(google.protobuf.message.Message):
     """
     keep_double_slashes: builtins.bool
     """The service's sidecars pass repeated slashes in a path on to the application. By default they are merged into one."""
+    @property
+    def consent(self) -> global___TrafficConsent:
+        """If set, only the listed policies and gateways route calls to this service, including those that are already
+        published. Applied by the members; see docs/guides/teams.md.
+        """
     def __init__(
         self,
         *,
@@ -178,12 +184,27 @@ class TrafficPolicy(google.protobuf.message.Message):
         health_paths: collections.abc.Iterable[builtins.str] | None = ...,
         connection_idle_timeout_ms: builtins.int | None = ...,
         keep_double_slashes: builtins.bool = ...,
+        consent: global___TrafficConsent | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "ejection", b"ejection", "rules", b"rules", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "balancing", b"balancing", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "ejection", b"ejection", "failover_zones", b"failover_zones", "hash_header", b"hash_header", "health_paths", b"health_paths", "keep_double_slashes", b"keep_double_slashes", "routes", b"routes", "rules", b"rules", "service", b"service", "slow_start_ms", b"slow_start_ms", "subsets", b"subsets", "tls", b"tls"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "rules", b"rules", "tls", b"tls"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "balancing", b"balancing", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "failover_zones", b"failover_zones", "hash_header", b"hash_header", "health_paths", b"health_paths", "keep_double_slashes", b"keep_double_slashes", "routes", b"routes", "rules", b"rules", "service", b"service", "slow_start_ms", b"slow_start_ms", "subsets", b"subsets", "tls", b"tls"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms"]) -> typing_extensions.Literal["connection_idle_timeout_ms"] | None: ...
 
 global___TrafficPolicy = TrafficPolicy
+
+@typing_extensions.final
+class TrafficConsent(google.protobuf.message.Message):
+    """The policies and gateways that may route calls to a service."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    FROM_FIELD_NUMBER: builtins.int
+    def __init__(
+        self,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["from", b"from"]) -> None: ...
+
+global___TrafficConsent = TrafficConsent
 
 @typing_extensions.final
 class TrafficAuthorization(google.protobuf.message.Message):

@@ -24,7 +24,10 @@ enum DoctorCheck {
     UPGRADE(
             "^feature level:",
             "Once you need no rollback, remove cluster.max-feature-level and restart the members one at a time."),
-    STORED_DATA("would be refused now", "Correct the entry or add the consent before you publish or export it again.");
+    STORED_DATA(
+            "would be refused now",
+            "Correct the entry or add the consent before you publish or export it again."
+                    + " To stop its routes, give the target's policy a consent.from that does not list it.");
 
     private final Pattern notes;
     private final String advice;

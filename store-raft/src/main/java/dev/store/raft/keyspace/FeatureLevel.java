@@ -62,7 +62,10 @@ public final class FeatureLevel {
     /** The import of another system's data, with the fields that only a server can set. */
     public static final int IMPORT = 12;
 
-    /** Change requests that hold a step of a plan, approval rules that follow references, and secrets made plain. */
+    /**
+     * Change requests that hold a step of a plan, approval rules that follow references, secrets made plain, and the field
+     * {@code consent} of traffic policies.
+     */
     public static final int PLANS = 13;
 
     /** The highest level that this version supports. */

@@ -13,6 +13,7 @@ import dev.store.api.v1.TrafficValueMatch;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.core.traffic.IdentityHeaders;
 import dev.store.server.core.traffic.ResolvedPolicy;
+import dev.store.server.core.traffic.RouteSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -155,14 +156,17 @@ public record EffectiveRoute(
      * <p>A proxy selects the route before it verifies the token, when a claim header can only be the client's own. The
      * targets' routes must not match on such a value, so here the route removes these headers. The proxy's route must
      * not, because it runs after the verified claims were added.
+     *
+     * @param own the namespace of the gateway
      */
-    public ResolvedPolicy resolve(Function<String, @Nullable TrafficPolicy> policies) {
+    public ResolvedPolicy resolve(String own, Function<String, @Nullable TrafficPolicy> policies) {
+        RouteSource source = RouteSource.of(own, /* isGateway= */ true, gateway.getGateway(), namespace(own));
         TrafficPolicy.Builder policy = asPolicy().toBuilder();
         claimHeaders(gateway)
                 .forEach(header ->
                         policy.getRoutesBuilder(0).getRequestHeadersBuilder().addRemove(header));
         IdentityHeaders identity = new IdentityHeaders(claimHeaders(gateway));
-        ResolvedPolicy resolved = new ResolvedPolicy(policy.build(), service -> {
+        ResolvedPolicy resolved = new ResolvedPolicy(policy.build(), source, service -> {
             TrafficPolicy target = policies.apply(service);
             return target == null ? null : identity.withoutChanges(target);
         });
@@ -176,11 +180,21 @@ public record EffectiveRoute(
         if (bytes * (1 + hostsOfTargets(resolved).size()) <= Limits.GATEWAY_MERGED_BYTES / routes) {
             return resolved;
         }
-        ResolvedPolicy alone = new ResolvedPolicy(policy.build(), service -> null);
+        ResolvedPolicy alone =
+                new ResolvedPolicy(policy.build(), source, service -> onlyConsent(policies.apply(service)));
         alone.notes()
                 .add("route " + label()
                         + " ignores the policies of its targets, because the merged routes would be too large");
         return alone;
+    }
+
+    private static @Nullable TrafficPolicy onlyConsent(@Nullable TrafficPolicy policy) {
+        return policy == null || !policy.hasConsent()
+                ? null
+                : TrafficPolicy.newBuilder()
+                        .setService(policy.getService())
+                        .setConsent(policy.getConsent())
+                        .build();
     }
 
     /** The host patterns that the merged routes test and that a request to this host can match, the narrowest first. */

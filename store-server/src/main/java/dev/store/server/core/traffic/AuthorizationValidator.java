@@ -6,9 +6,13 @@ import dev.store.api.v1.TrafficCallerRule;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** Validates the authorization rules and the health paths of a policy. */
+/** Validates the authorization rules, the health paths and the consent of a policy. */
 final class AuthorizationValidator {
+    private static final Pattern ROUTE_SOURCE =
+            Pattern.compile("\\*|((NAME/)?store\\.(traffic|gateway)/)?NAME".replace("NAME", "[^/*,\\s\\p{Cc}]{1,255}"));
+
     private final PolicyProblems problems;
     private final MatchValidator matches;
     private final RulesValidator limits;
@@ -24,6 +28,7 @@ final class AuthorizationValidator {
         for (int i = 0; i < policy.getHealthPathsCount(); i++) {
             path("healthPaths[" + i + "]", policy.getHealthPaths(i), false);
         }
+        consent(policy.getConsent().getFromList());
         if (!policy.hasAuthorization()) {
             return;
         }
@@ -36,6 +41,19 @@ final class AuthorizationValidator {
         limits.between("authorization.allow", rules.size(), 0, Limits.TRAFFIC_CALLER_RULES);
         for (int i = 0; i < rules.size(); i++) {
             rule("authorization.allow[" + i + "]", rules.get(i));
+        }
+    }
+
+    private void consent(List<String> sources) {
+        limits.between("consent.from", sources.size(), 0, Limits.TRAFFIC_CALLER_RULES);
+        for (int i = 0; i < sources.size(); i++) {
+            if (!ROUTE_SOURCE.matcher(sources.get(i)).matches()) {
+                problems.add(
+                        "consent.from[" + i + "]",
+                        PrintableText.of(sources.get(i))
+                                + " (expected: SERVICE, [NAMESPACE/]store.gateway/NAME,"
+                                + " [NAMESPACE/]store.traffic/SERVICE, or \"*\" for all in this namespace)");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficTarget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +146,20 @@ public record FlatRoute(
     public @Nullable FlatRoute within(PathCondition path) {
         List<PathCondition> both = PathCondition.and(paths, List.of(path));
         return both.isEmpty() ? null : new FlatRoute(both, conditions, action, change, bucket, hashHeader, followed);
+    }
+
+    FlatRoute withAction(TrafficRoute other) {
+        return new FlatRoute(paths, conditions, other, change, bucket, hashHeader, followed);
+    }
+
+    /** This route with the share of some targets divided among others. */
+    FlatRoute withTargets(Map<TrafficTarget, List<TrafficTarget>> replaced) {
+        return replaced.isEmpty()
+                ? this
+                : withAction(action.toBuilder()
+                        .clearTargets()
+                        .addAllTargets(RouteMerge.targets(action.getTargetsList(), replaced))
+                        .build());
     }
 
     boolean matchesAll() {

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.store.api.v1.TrafficAuthorization;
 import dev.store.api.v1.TrafficCallerRule;
+import dev.store.api.v1.TrafficConsent;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficTargetTls;
@@ -54,7 +55,10 @@ final class PolicyFields {
             return descriptor.getContainingType().equals(TrafficCallerRule.getDescriptor())
                     || descriptor.getName().equals("jwt")
                     || (descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                            && Set.of(TrafficAuthorization.getDescriptor(), TrafficTargetTls.getDescriptor())
+                            && Set.of(
+                                            TrafficAuthorization.getDescriptor(),
+                                            TrafficConsent.getDescriptor(),
+                                            TrafficTargetTls.getDescriptor())
                                     .contains(descriptor.getMessageType()));
         }
 

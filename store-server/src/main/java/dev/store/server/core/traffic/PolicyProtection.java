@@ -31,6 +31,9 @@ public final class PolicyProtection {
                     .filter(path -> !before.getHealthPathsList().contains(path))
                     .forEach(path -> lost.add("authorization no longer covers the health path " + path));
         }
+        if (before.hasConsent() && !after.hasConsent()) {
+            lost.add("consent is removed, so published routes of other teams reach the service");
+        }
         if (!isMutual(after)) {
             lost.addAll(lostTargetTls(
                     targets(before),

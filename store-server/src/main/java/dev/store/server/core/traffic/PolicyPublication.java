@@ -55,7 +55,10 @@ public final class PolicyPublication implements ContentRule {
 
     @Override
     public void check(Draft draft) {
-        var unused = parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
+        if (parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {})
+                .hasConsent()) {
+            parser.upgradeCheck().requireConsent();
+        }
         PolicyDocument document = new PolicyDocument(draft.name());
         document.read(parser.tree(draft.name(), draft.type(), draft.content()), TrafficPolicy.newBuilder());
         parser.upgradeCheck().require(document);

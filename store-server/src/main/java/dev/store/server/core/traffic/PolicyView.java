@@ -127,12 +127,12 @@ public final class PolicyView extends ConfigGroupView<TrafficVersion, PolicyView
         Set<EntryKey> all = new HashSet<>(changed);
         for (String namespace : changed.stream().map(EntryKey::namespace).collect(Collectors.toSet())) {
             boolean grown = true;
-            for (int depth = 0; grown && depth < Limits.TRAFFIC_MERGED_DEPTH; depth++) {
+            for (int depth = 0; grown && depth <= Limits.TRAFFIC_MERGED_DEPTH; depth++) {
                 grown = all.addAll(Stream.concat(
                                 policies(namespace).values().stream(),
                                 canaries(namespace).values().stream().map(CanaryVersion::version))
                         .map(TrafficVersion::getPolicy)
-                        .filter(policy -> ResolvedPolicy.leadsTo(policy)
+                        .filter(policy -> ResolvedPolicy.dependsOn(policy)
                                 .anyMatch(target -> all.contains(new EntryKey(namespace, target))))
                         .map(policy -> new EntryKey(namespace, policy.getService()))
                         .toList());

@@ -3,7 +3,6 @@ package dev.store.server.core.traffic;
 import dev.store.api.Limits;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
-import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +35,7 @@ public final class ResolvedPolicy {
     private final Function<String, @Nullable TrafficPolicy> lookup;
     private final Map<String, TrafficPolicy> used = new TreeMap<>();
     private final Set<String> notes = new LinkedHashSet<>();
+    private final ConsentFilter consent;
     private final List<FlatRoute> routes;
     private int steps;
 
@@ -46,9 +46,21 @@ public final class ResolvedPolicy {
      * @param lookup the policy of another service in the same namespace; null if it has none, or if the caller may not read the service
      */
     public ResolvedPolicy(TrafficPolicy policy, Function<String, @Nullable TrafficPolicy> lookup) {
+        this(policy, RouteSource.policy(policy.getService()), lookup);
+    }
+
+    /** Resolves a policy that stands for another source, such as a gateway. */
+    public ResolvedPolicy(TrafficPolicy policy, RouteSource source, Function<String, @Nullable TrafficPolicy> lookup) {
         this.policy = policy;
         this.lookup = lookup;
+        this.consent = new ConsentFilter(source, lookup);
         this.routes = resolve(policy, List.of());
+        notes.addAll(consent.refusals());
+    }
+
+    /** Whether the policies of other services have changed the routes. */
+    public boolean isMerged() {
+        return !used.isEmpty() || !consent.refusals().isEmpty();
     }
 
     /** The routes in order. The last route matches every call. */
@@ -75,15 +87,20 @@ public final class ResolvedPolicy {
                 .map(TrafficTarget::getService);
     }
 
+    /** The services on whose policies the routes of a policy depend, because they continue with them or need their consent. */
+    public static Stream<String> dependsOn(TrafficPolicy policy) {
+        return policy.getRoutesList().stream().flatMap(TrafficPolicies::targets);
+    }
+
     /**
-     * A service and those that a call can reach from it, up to the depth to which policies are merged.
+     * A service and those whose policies can affect its calls, up to the targets of the last policy that is merged.
      *
      * @param next the services that the policy of a service leads to; called at most once for each
      */
     public static Set<String> reach(String service, Function<String, Stream<String>> next) {
         Set<String> reached = new LinkedHashSet<>(List.of(service));
         List<String> last = List.of(service);
-        for (int depth = 0; depth <= Limits.TRAFFIC_MERGED_DEPTH && !last.isEmpty(); depth++) {
+        for (int depth = 0; depth <= Limits.TRAFFIC_MERGED_DEPTH + 1 && !last.isEmpty(); depth++) {
             last = last.stream()
                     .flatMap(next)
                     .distinct()
@@ -120,7 +137,8 @@ public final class ResolvedPolicy {
         Map<String, List<FlatRoute>> inner = new HashMap<>();
         List<FlatRoute> resolved = new ArrayList<>();
         long bytes = 0;
-        for (FlatRoute route : FlatRoute.of(of)) {
+        for (FlatRoute written : FlatRoute.of(of)) {
+            FlatRoute route = consent.apply(written, chain);
             steps++;
             List<FlatRoute> merged = follow(route, chain, inner);
             if (merged.size() > 1 || !merged.get(0).followed().isEmpty()) {
@@ -173,7 +191,9 @@ public final class ResolvedPolicy {
                         .toList();
             }
         }
-        return branches.stream().map(ResolvedPolicy::finish).toList();
+        return branches.stream()
+                .map(branch -> branch.route.withTargets(branch.replaced))
+                .toList();
     }
 
     /** Empty if the service has no policy to follow. */
@@ -244,24 +264,5 @@ public final class ResolvedPolicy {
         Map<TrafficTarget, List<TrafficTarget>> more = new HashMap<>(replaced);
         more.put(target, by);
         return more;
-    }
-
-    private static FlatRoute finish(Branch branch) {
-        FlatRoute route = branch.route;
-        if (branch.replaced.isEmpty()) {
-            return route;
-        }
-        TrafficRoute action = route.action().toBuilder()
-                .clearTargets()
-                .addAllTargets(RouteMerge.targets(route.action().getTargetsList(), branch.replaced))
-                .build();
-        return new FlatRoute(
-                route.paths(),
-                route.conditions(),
-                action,
-                route.change(),
-                route.bucket(),
-                route.hashHeader(),
-                route.followed());
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.core.traffic;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.TrafficPolicy;
@@ -19,8 +20,8 @@ import java.util.Set;
  * application, on a path that the route's author chooses. Every caller may read the target, so the author needs more: write
  * permission on the target or on its policy, or the consent of its owner.
  *
- * <p>The consent is a label of the target's policy. It is not a field, because an older member ignores a whole policy, with its
- * authorization, if it does not know one of the fields.
+ * <p>If the target's policy has the field {@code consent}, only that counts, because {@link ConsentFilter} would stop any other
+ * route. Otherwise the consent is a label of that policy, which is checked only here.
  */
 public final class TargetConsent {
     private static final String LABEL = "routes-from";
@@ -89,12 +90,23 @@ public final class TargetConsent {
         if (service.isEmpty() || (!isGateway && target.equals(source))) {
             return;
         }
+        RouteSource from = RouteSource.of(source.namespace, isGateway, source.name, namespace);
+        String entry = PolicyParser.GROUP + "/" + service;
+        String refusal = (isGateway ? "gateway " : "traffic policy of ") + source.name + ": " + position
+                + ": sending traffic to " + service + " needs ";
+        TrafficPolicy policy = policies.stable(namespace, service);
+        if (from.isRefusedBy(policy)) {
+            throw new StoreException(
+                    ErrorCode.PERMISSION_DENIED, refusal + from.item() + " in consent.from of " + entry);
+        }
         RequiredPermission onService =
                 RequiredPermission.write(AccessKind.ACCESS_KIND_SERVICES, namespace, NameRange.of(service));
-        String entry = PolicyParser.GROUP + "/" + service;
         RequiredPermission onPolicy =
                 RequiredPermission.write(AccessKind.ACCESS_KIND_CONFIGURATION, namespace, NameRange.of(entry));
-        if (publisher.has(onService) || publisher.has(onPolicy) || consents(target)) {
+        if (policy.hasConsent()
+                || publisher.has(onService)
+                || publisher.has(onPolicy)
+                || hasLabelOrRule(target, from)) {
             return;
         }
         try {
@@ -102,43 +114,23 @@ public final class TargetConsent {
         } catch (StoreException e) {
             throw new StoreException(
                     e.code(),
-                    (isGateway ? "gateway " : "traffic policy of ") + source.name + ": " + position
-                            + ": sending traffic to " + service
-                            + " needs write permission on that service or its policy, or the label " + LABEL + "="
-                            + nameFor(target) + " on " + entry + ": " + e.getMessage(),
+                    refusal + "write permission on that service or its policy, or the label " + LABEL + "="
+                            + from.item() + " on " + entry + ": " + e.getMessage(),
                     e.details(),
                     e);
         }
     }
 
-    private boolean consents(Service target) {
+    private boolean hasLabelOrRule(Service target, RouteSource from) {
         String label = publisher
                 .labels(target.namespace, PolicyParser.GROUP, target.name)
                 .getOrDefault(LABEL, "");
-        List<String> sources = List.of(label.split("[, ]+", -1));
-        boolean isNeighbor = target.namespace.equals(source.namespace);
-        if (sources.contains(nameFor(target))
-                || (isNeighbor && (sources.contains("*") || sources.contains(sourceEntry())))) {
-            return true;
-        }
         // A gateway calls with its own identity, so a rule that names it is consent. A policy uses the identity of its
         // callers.
-        return isGateway
-                && isNeighbor
-                && policies.stable(target.namespace, target.name).getAuthorization().getAllowList().stream()
-                        .anyMatch(rule -> rule.getFromList().contains(source.name));
-    }
-
-    /** The source as a target's label lists it: {@code SERVICE} or {@code [NAMESPACE/]GROUP/NAME}. No part can contain a slash. */
-    private String nameFor(Service target) {
-        String entry = sourceEntry();
-        if (!target.namespace.equals(source.namespace)) {
-            return source.namespace + "/" + entry;
-        }
-        return isGateway ? entry : source.name;
-    }
-
-    private String sourceEntry() {
-        return (isGateway ? "store.gateway" : PolicyParser.GROUP) + "/" + source.name;
+        return from.isIn(List.of(label.split("[, ]+", -1)))
+                || (isGateway
+                        && from.namespace().isEmpty()
+                        && policies.stable(target.namespace, target.name).getAuthorization().getAllowList().stream()
+                                .anyMatch(rule -> rule.getFromList().contains(source.name)));
     }
 }

@@ -28,7 +28,7 @@ record GatewayTargets(
 
     /** Merges a route with the policies of those targets that the caller may read. */
     ResolvedPolicy resolve(EffectiveRoute route) {
-        return route.resolve(service -> policy(route, service));
+        return route.resolve(namespace, service -> policy(route, service));
     }
 
     /** The policy of a service in a route's namespace; null if it has none, or if the caller may not read it. */

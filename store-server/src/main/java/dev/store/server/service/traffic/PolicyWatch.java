@@ -59,7 +59,7 @@ final class PolicyWatch extends Subscription {
         TrafficVersion merged() {
             TrafficVersion.Builder merged = own.toBuilder();
             ResolvedPolicy resolved = new ResolvedPolicy(own.getPolicy(), others::get);
-            if (!resolved.followed().isEmpty()) {
+            if (resolved.isMerged()) {
                 merged.setResolved(resolved.asPolicy());
             }
             if (defaultRouteOnly) {
@@ -204,20 +204,20 @@ final class PolicyWatch extends Subscription {
         return after.equals(before) ? ByteString.EMPTY : encoded.fields();
     }
 
-    /** The policies that the routes of one can continue with, as far as the subscriber may read them. */
+    /** The policies on which the routes of one depend, as far as the subscriber may read them. */
     private Map<String, TrafficPolicy> others(TrafficPolicies policies, TrafficVersion own) {
         String service = own.getPolicy().getService();
         Map<String, TrafficPolicy> others = new HashMap<>();
         var unused = ResolvedPolicy.reach(service, name -> {
             if (name.equals(service)) {
-                return ResolvedPolicy.leadsTo(own.getPolicy());
+                return ResolvedPolicy.dependsOn(own.getPolicy());
             }
             TrafficVersion version = policies.policyFor(wanted.caller(), wanted.namespace(), name);
             if (version == null || !wanted.isReadable().test(name)) {
                 return Stream.empty();
             }
             others.put(name, version.getPolicy());
-            return ResolvedPolicy.leadsTo(version.getPolicy());
+            return ResolvedPolicy.dependsOn(version.getPolicy());
         });
         return others;
     }

@@ -63,7 +63,7 @@ class GatewayParserFuzzTest {
     private void readAndResolve(String text) {
         GatewaySpec spec = parser.read("edge", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(text));
         assertThat(EffectiveRoute.of(spec)).isNotEmpty().allSatisfy(route -> assertThat(
-                        route.resolve(service -> null).routes())
+                        route.resolve("default", service -> null).routes())
                 .isNotEmpty());
     }
 

@@ -391,4 +391,21 @@ class TeamIsolationTest extends OneNode {
                 .isEmpty();
         assertWarns(warning, team -> team.publish(EDGE, GATEWAY.replace(before, after)));
     }
+
+    @Test
+    void theFieldConsentReplacesEveryOtherWayToAService() {
+        owner.publish(LEDGER, "consent: {from: blog}");
+        blog.publish(BLOG, TO_LEDGER);
+
+        owner.publish(LEDGER, "consent: {from: [store.gateway/blog, other/store.traffic/blog]}");
+
+        assertThatThrownBy(() -> blog.publish(BLOG, TO_LEDGER + "\ntimeout: 1s"))
+                .hasMessageContaining("needs blog in consent.from of " + LEDGER);
+        assertThatThrownBy(() -> owner.publish(EDGE, GATEWAY))
+                .hasMessageContaining("store.gateway/edge in consent.from");
+        assertThatThrownBy(() -> owner.publish(LEDGER, "consent: {from: ['blog-*']}"))
+                .hasMessageContaining("consent.from[0]");
+        assertThatThrownBy(() -> owner.publish(LEDGER, "consent:")).hasMessageContaining("is empty");
+        assertThat(owner.delete(LEDGER).toString()).contains("consent is removed");
+    }
 }

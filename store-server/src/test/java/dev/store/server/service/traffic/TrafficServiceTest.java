@@ -103,6 +103,30 @@ class TrafficServiceTest extends OneNode {
     }
 
     @Test
+    void subscribersStopCallingASubsetOfAServiceThatWithdrawsItsConsent() {
+        String source = name() + "-source";
+        var unused = config().publish(ConfigPublishRequest.newBuilder()
+                .addDrafts(ConfigDraft.newBuilder()
+                        .setKey(key().toBuilder().setName(source))
+                        .setType(ConfigType.CONFIG_TYPE_YAML)
+                        .setContent(ByteString.copyFromUtf8(
+                                "subsets: {one: {version: 1}}\nroute: {target: {subset: one, service: " + name()
+                                        + "}}")))
+                .build());
+        Iterator<TrafficWatchResponse> watch = traffic()
+                .watch(TrafficWatchRequest.newBuilder().addServices(source).build());
+        assertThat(watch.next().getPolicies(0).hasResolved()).isFalse();
+
+        publish("consent: {from: []}");
+
+        assertThat(watch.next().getPolicies(0).getResolved().getRoutes(0).getTargetsList())
+                .singleElement()
+                .matches(target -> target.getService().equals(source));
+        publish("consent: {from: '*'}");
+        assertThat(watch.next().getPolicies(0).hasResolved()).isFalse();
+    }
+
+    @Test
     void aRouteToAnotherServiceContinuesWithThatServicesPolicy() {
         register("old", "1");
         register("new", "2");

@@ -55,7 +55,7 @@ final class GatewayRouteBuilder {
         this.route = route;
         this.nodeInfo = nodeInfo;
         this.namespace = route.namespace(nodeInfo.namespace());
-        this.resolved = route.resolve(policies);
+        this.resolved = route.resolve(nodeInfo.namespace(), policies);
         ResourceName name =
                 Objects.requireNonNull(ResourceName.parse(namespace + "/" + EffectiveRoute.SELF, namespace));
         this.builder = new RouteBuilder(name, resolved, nodeInfo, hasGrpcPort);
