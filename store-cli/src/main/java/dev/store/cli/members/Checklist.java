@@ -207,6 +207,17 @@ final class Checklist {
                         probe.name());
             }
         }
+        for (MemberProbe probe : cluster.probes()) {
+            if (probe.setting("tls.proxy-revocations").equalsIgnoreCase("soft-fail")
+                    && !probe.setting("tls.revocations").isEmpty()
+                    && !probe.setting("tls.proxy-certificates").isEmpty()) {
+                report.warn(
+                        CERTIFICATES,
+                        "proxies would accept revoked certificates if one revocation list expired",
+                        "Set tls.proxy-revocations: hard-fail, and renew the lists in time.",
+                        probe.name());
+            }
+        }
         if (withDetails(ACCESS).stream()
                 .anyMatch(probe -> probe.details().getAccessMode() != AccessMode.ACCESS_MODE_ENFORCE)) {
             report.warn(

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param proxyCertificates directory with the certificates that are distributed to proxies
  * @param memberName the DNS name in a member certificate, with {@code {name}} for the member's name
  * @param provider the TLS implementation that serves clients
+ * @param proxies how proxies verify certificates
  */
 public record TlsSettings(
         TlsMode mode,
@@ -30,7 +31,8 @@ public record TlsSettings(
         ClientCertificates clientCertificates,
         Optional<Path> proxyCertificates,
         String memberName,
-        TlsProvider provider) {
+        TlsProvider provider,
+        ProxyTlsSettings proxies) {
 
     static final SettingsSection SECTION = new SettingsSection("tls");
     private static final Setting<String> MODE = SECTION.setting(
@@ -90,6 +92,7 @@ public record TlsSettings(
             "jdk",
             "TLS implementation that serves clients. boringssl needs much less CPU time for a new connection, but"
                     + " accepts only client certificates with an RSA, P-256 or P-384 key.");
+    private static final ProxyTlsSettings.Declared PROXIES = new ProxyTlsSettings.Declared(SECTION);
 
     /** The released constructor, which uses the JDK's TLS. */
     public TlsSettings(
@@ -110,7 +113,8 @@ public record TlsSettings(
                 clientCertificates,
                 proxyCertificates,
                 memberName,
-                TlsProvider.JDK);
+                TlsProvider.JDK,
+                ProxyTlsSettings.DEFAULT);
     }
 
     TlsSettings(SettingValues values) {
@@ -123,7 +127,8 @@ public record TlsSettings(
                 ClientCertificates.valueOf(values.get(CLIENT_CERTIFICATES).toUpperCase(Locale.ROOT)),
                 values.get(PROXY_CERTIFICATES),
                 values.get(MEMBER_NAME),
-                TlsProvider.valueOf(values.get(PROVIDER).toUpperCase(Locale.ROOT)));
+                TlsProvider.valueOf(values.get(PROVIDER).toUpperCase(Locale.ROOT)),
+                PROXIES.read(values));
         // Private keys are sent over the client port, so that port must not accept plain text.
         values.check(
                 proxyCertificates.isEmpty() || mode == TlsMode.REQUIRE,

@@ -3,6 +3,7 @@ package dev.store.server.compat.xds;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.InstanceTls;
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.ServiceOutline;
@@ -52,6 +53,7 @@ public final class XdsModule implements ServerModule {
     private final XdsClientRegistry registry;
     private final LoadReports reports;
     private volatile @Nullable ProxyCertificates certificates;
+    private volatile InstanceTls instanceTls = new InstanceTls("");
 
     /**
      * Creates the module.
@@ -93,9 +95,10 @@ public final class XdsModule implements ServerModule {
             gatewayCertificates.use(proxyCertificates);
             gatewayCertificates.checkRenewals(gateways);
         }
+        instanceTls = new InstanceTls(serverContext.settings().tls().proxies().instanceCa());
         XdsContext context = new XdsContext(
                 serverContext.settings().node().name(),
-                new XdsResourceCache(services, policies, addresses, outline),
+                new XdsResourceCache(services, policies, addresses, outline, instanceTls),
                 registry,
                 gateways,
                 new ProxySecrets(proxyCertificates, serverContext.authorizer()),
@@ -160,6 +163,7 @@ public final class XdsModule implements ServerModule {
     public List<String> problems() {
         ProxyCertificates proxyCertificates = certificates;
         List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
+        problems.addAll(instanceTls.problems());
         problems.addAll(gatewayCertificates.problems(gateways));
         problems.addAll(ClientList.summarizeRejections(registry));
         return problems;

@@ -49,6 +49,7 @@ public final class ProxyCertificates implements AutoCloseable {
 
     private final Path directory;
     private final Optional<Path> revocationFile;
+    private final boolean hardFail;
     private final MemberNames members;
     private final Clock clock;
     private final ScheduledExecutorService poller;
@@ -101,6 +102,7 @@ public final class ProxyCertificates implements AutoCloseable {
 
     private ProxyCertificates(Path directory, TlsSettings settings, Clock clock) {
         this.revocationFile = settings.revocations();
+        this.hardFail = settings.proxies().hardFail();
         this.directory = directory;
         this.members = new MemberNames(settings.memberName());
         this.clock = clock;
@@ -248,7 +250,8 @@ public final class ProxyCertificates implements AutoCloseable {
                 .filter(pair -> !pair.getKey().contains("/"))
                 .map(pair -> pair.getValue().certificate.certificates())
                 .toList();
-        ProxyRevocations selected = ProxyRevocations.select(lists, trusted, chains, clock.instant(), problems::add);
+        ProxyRevocations selected =
+                ProxyRevocations.select(lists, trusted, chains, clock.instant(), hardFail, problems::add);
         return new State(pairs, authorities, lists, selected, List.copyOf(problems));
     }
 

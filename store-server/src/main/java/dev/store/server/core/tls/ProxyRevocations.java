@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * The certificate revocation lists (CRLs) that proxies get. Once Envoy has any CRL, it refuses every certificate whose issuer has no
- * current one. An incomplete or outdated set would stop all calls between applications, so it is reported and not sent.
+ * current one. An incomplete or outdated set stops calls between applications, so it is reported, and sent only with
+ * {@code tls.proxy-revocations: hard-fail}.
  *
  * @param pem empty if proxies get no CRL
  * @param leavesOnly whether a CA that has issued only other CAs lacks a CRL, so that proxies cannot check those CAs
@@ -38,12 +39,14 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
      *
      * @param trusted the CAs that proxies trust
      * @param chains the certificates with which proxies call each other, each followed by its intermediate CAs
+     * @param hardFail whether to send the lists even if proxies then refuse certificates that are not revoked
      */
     static ProxyRevocations select(
             List<X509CRL> lists,
             List<X509Certificate> trusted,
             List<List<X509Certificate>> chains,
             Instant now,
+            boolean hardFail,
             Consumer<String> problems) {
         Set<X509Certificate> cas = new LinkedHashSet<>(trusted);
         chains.forEach(chain -> cas.addAll(chain.subList(1, chain.size())));
@@ -57,28 +60,33 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
                 .filter(leaf -> lists.stream().anyMatch(list -> list.isRevoked(leaf)))
                 .forEach(leaf -> problems.accept("tls.proxy-certificates: the certificate of "
                         + TlsCredentials.subject(leaf) + " is revoked; replace or delete its files"));
+        // Checking only the leaves would let those of a revoked CA pass.
+        boolean checksCas =
+                hardFail && cas.stream().anyMatch(ca -> lists.stream().anyMatch(list -> list.isRevoked(ca)));
         boolean leavesOnly = false;
         for (X509Certificate ca : cas) {
             boolean maySign = ca.getKeyUsage() == null || ca.getKeyUsage()[CRL_SIGN];
             if (maySign && lists.stream().anyMatch(list -> isCurrent(list, now) && isFrom(list, ca))) {
                 continue;
             }
-            if (chains.stream().anyMatch(chain -> hasIssued(ca, chain.get(0)))
-                    || cas.stream().noneMatch(other -> hasIssued(ca, other))) {
-                problems.accept(
-                        "tls.revocations: proxies accept revoked certificates, because there is no current CRL of "
-                                + TlsCredentials.subject(ca)
-                                + " (expected: one from each CA that proxies trust, which needs the key usage cRLSign)");
+            if (!checksCas
+                    && chains.stream().noneMatch(chain -> hasIssued(ca, chain.get(0)))
+                    && cas.stream().anyMatch(other -> hasIssued(ca, other))) {
+                leavesOnly = true;
+                continue;
+            }
+            problems.accept("tls.revocations: proxies "
+                    + (hardFail ? "refuse all certificates of a CA" : "accept revoked certificates")
+                    + ", because there is no current CRL of " + TlsCredentials.subject(ca)
+                    + " (expected: one from each CA that proxies trust, which needs the key usage cRLSign)");
+            if (!hardFail) {
                 return NONE;
             }
-            leavesOnly = true;
         }
-        List<X509CRL> current =
-                lists.stream().filter(list -> isCurrent(list, now)).toList();
+        List<X509CRL> sent =
+                lists.stream().filter(list -> hardFail || isCurrent(list, now)).toList();
         return new ProxyRevocations(
-                current.stream().map(ProxyRevocations::encode).collect(Collectors.joining()),
-                leavesOnly,
-                digestOf(current));
+                sent.stream().map(ProxyRevocations::encode).collect(Collectors.joining()), leavesOnly, digestOf(sent));
     }
 
     private static boolean hasIssued(X509Certificate ca, X509Certificate other) {

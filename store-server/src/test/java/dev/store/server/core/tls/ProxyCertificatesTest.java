@@ -110,7 +110,7 @@ class ProxyCertificatesTest {
     }
 
     @Test
-    void revocationListsThatWouldMakeProxiesRefuseEveryCallerAreReportedAndNotSent() {
+    void revocationListsThatWouldMakeProxiesRefuseEveryCallerAreReportedAndSentOnlyOnRequest() {
         X509Bundle leaked = ca.issue("CN=leaked", builder -> builder);
         ca.revoke("revoked.crl", leaked);
         List<X509Certificate> one = List.of(ca.ca().getCertificate());
@@ -121,16 +121,22 @@ class ProxyCertificatesTest {
         List<String> problems = new ArrayList<>();
         Instant now = Instant.now();
 
-        assertThat(ProxyRevocations.select(lists, one, List.of(), now, problems::add)
+        assertThat(ProxyRevocations.select(lists, one, List.of(), now, false, problems::add)
                         .pem())
                 .startsWith("-----BEGIN X509 CRL");
-        assertThat(ProxyRevocations.select(lists, two, List.of(), now, problems::add)
+        assertThat(ProxyRevocations.select(lists, two, List.of(), now, false, problems::add)
                         .pem())
                 .isEmpty();
-        assertThat(ProxyRevocations.select(lists, one, List.of(), now.plus(Duration.ofDays(2)), problems::add)
+        assertThat(ProxyRevocations.select(lists, one, List.of(), now.plus(Duration.ofDays(2)), false, problems::add)
                         .pem())
                 .isEmpty();
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("proxies accept revoked certificates"));
+
+        problems.clear();
+        assertThat(ProxyRevocations.select(lists, two, List.of(), now.plus(Duration.ofDays(2)), true, problems::add)
+                        .pem())
+                .startsWith("-----BEGIN X509 CRL");
+        assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("refuse all certificates of a CA"));
     }
 
     @Test

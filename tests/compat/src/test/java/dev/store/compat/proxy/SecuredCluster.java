@@ -29,8 +29,10 @@ public final class SecuredCluster {
     private final String token;
     private final Channel channel;
 
-    private SecuredCluster() {
+    /** Starts a cluster with further settings, which the caller must {@link #stop}. */
+    SecuredCluster(Map<String, String> settings) {
         Node node = cluster.node("n1");
+        settings.forEach(node::set);
         ca.issue(cluster.directory(), "n1", "n1.member.store", "localhost");
         node.set("tls.mode", "require");
         node.set("tls.certificate", cluster.directory() + "/n1.pem");
@@ -60,7 +62,7 @@ public final class SecuredCluster {
     /** Returns the cluster, and starts it on first use. */
     public static synchronized SecuredCluster shared() {
         if (shared == null) {
-            shared = new SecuredCluster();
+            shared = new SecuredCluster(Map.of());
         }
         return shared;
     }
@@ -110,6 +112,10 @@ public final class SecuredCluster {
     /** The file {@code tls.revocations}. */
     Path revocations() {
         return cluster.directory().resolve("revoked.crl");
+    }
+
+    void stop() {
+        cluster.close();
     }
 
     Path directory() {

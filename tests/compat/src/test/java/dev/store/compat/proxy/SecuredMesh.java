@@ -24,7 +24,7 @@ import java.util.Map;
 
 /** One namespace of the {@link SecuredCluster}, with the proxies and servers that a test starts. Closing it stops them. */
 public final class SecuredMesh implements AutoCloseable {
-    private final SecuredCluster cluster = SecuredCluster.shared();
+    private final SecuredCluster cluster;
     private final List<Runnable> closers = new ArrayList<>();
     private final String namespace;
     private final Path directory;
@@ -32,6 +32,11 @@ public final class SecuredMesh implements AutoCloseable {
     private int bootstraps;
 
     public SecuredMesh(String namespace) {
+        this(SecuredCluster.shared(), namespace);
+    }
+
+    SecuredMesh(SecuredCluster cluster, String namespace) {
+        this.cluster = cluster;
         this.namespace = namespace;
         try {
             directory = Files.createTempDirectory(cluster.directory(), namespace);

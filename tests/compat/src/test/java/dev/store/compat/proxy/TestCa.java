@@ -66,12 +66,16 @@ public final class TestCa {
 
     /** Writes a revocation list with these certificates, as DER. */
     void revoke(Path file, X509Bundle... certificates) {
+        revoke(file, Instant.now().plus(Duration.ofDays(30)), certificates);
+    }
+
+    void revoke(Path file, Instant nextUpdate, X509Bundle... certificates) {
         Date issued = Date.from(Instant.now().minus(Duration.ofHours(1)));
         X509v2CRLBuilder list = new X509v2CRLBuilder(
                         X500Name.getInstance(
                                 ca.getCertificate().getSubjectX500Principal().getEncoded()),
                         issued)
-                .setNextUpdate(Date.from(Instant.now().plus(Duration.ofDays(30))));
+                .setNextUpdate(Date.from(nextUpdate));
         for (X509Bundle certificate : certificates) {
             list.addCRLEntry(certificate.getCertificate().getSerialNumber(), issued, 0);
         }
@@ -96,7 +100,7 @@ public final class TestCa {
     }
 
     /** Replaces a file atomically, because a node may read it at any time. */
-    private static void replace(Path file, String text) throws IOException {
+    static void replace(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
         Files.move(Files.writeString(Path.of(file + ".new"), text), file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -63,7 +63,7 @@ public final class ClusterBuilder {
 
     private ClusterBuilder() {}
 
-    static Cluster of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo) {
+    static Cluster of(ResourceName name, ServiceState serviceState, NodeInfo nodeInfo, InstanceTls instanceTls) {
         TrafficTargetTls verified = name.targetTls();
         boolean encrypted = verified == null && TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
         List<Port> ports = nodeInfo.isProxy()
@@ -91,7 +91,7 @@ public final class ClusterBuilder {
         } else if (verified != null && nodeInfo.isProxy()) {
             cluster.setTransportSocket(TransportSocketBuilder.verified(verified, nodeInfo, http2));
         } else if (ports.stream().anyMatch(PortProtocols::isEncrypted)) {
-            cluster.addTransportSocketMatches(TransportSocketBuilder.forTlsOnlyPorts(http2));
+            cluster.addTransportSocketMatches(instanceTls.forService(name.service(), nodeInfo, http2));
         }
         ResolvedService service = serviceState.service();
         if (nodeInfo.isProxy() && service != null) {

@@ -62,24 +62,21 @@ public final class TransportSocketBuilder {
                         TlsParameters.newBuilder().setTlsMaximumProtocolVersion(TlsParameters.TlsProtocol.TLSv1_3));
     }
 
-    /**
-     * Lets a proxy call the instances that have only a TLS port, although the policy asks for no TLS. Without a policy there is no CA
-     * and no name to verify, so the instance is trusted as far as a plaintext instance is.
-     */
-    static Cluster.TransportSocketMatch forTlsOnlyPorts(boolean http2) {
+    /** Lets a proxy call the instances that have only a TLS port, with their registered host names as SNI. */
+    static Cluster.TransportSocketMatch forTlsOnlyPorts(UpstreamTlsContext.Builder tls) {
         // A session must not be resumed under the name of another instance.
-        UpstreamTlsContext.Builder tls = UpstreamTlsContext.newBuilder()
-                .setCommonTlsContext(proxyAsClient())
-                .setAutoHostSni(true)
-                .setMaxSessionKeys(UInt32Value.of(0));
-        if (http2) {
-            tls.getCommonTlsContextBuilder().addAlpnProtocols("h2");
-        }
+        tls.setAutoHostSni(true).setMaxSessionKeys(UInt32Value.of(0));
         return Cluster.TransportSocketMatch.newBuilder()
                 .setName("tls")
                 .setMatch(TLS_ONLY)
                 .setTransportSocket(socket(tls.build()))
                 .build();
+    }
+
+    /** TLS that trusts an instance as far as a plaintext one. */
+    static UpstreamTlsContext.Builder unverified(boolean http2) {
+        return UpstreamTlsContext.newBuilder()
+                .setCommonTlsContext(proxyAsClient().addAllAlpnProtocols(http2 ? List.of("h2") : List.of()));
     }
 
     /** Whether a client calls the instances of a cluster with TLS. */
@@ -166,6 +163,10 @@ public final class TransportSocketBuilder {
 
     /** Ordinary TLS: the proxy verifies the instance's certificate, and presents none. */
     static TransportSocket verified(TrafficTargetTls tls, NodeInfo nodeInfo, boolean http2) {
+        return socket(verifying(tls, nodeInfo, http2).build());
+    }
+
+    static UpstreamTlsContext.Builder verifying(TrafficTargetTls tls, NodeInfo nodeInfo, boolean http2) {
         boolean address = HostAddresses.isLiteral(tls.getServerName());
         CertificateValidationContext.Builder valid = CertificateValidationContext.newBuilder()
                 .addMatchTypedSubjectAltNames(SubjectAltNameMatcher.newBuilder()
@@ -185,10 +186,7 @@ public final class TransportSocketBuilder {
         if (http2) {
             common.addAlpnProtocols("h2");
         }
-        return socket(UpstreamTlsContext.newBuilder()
-                .setCommonTlsContext(common)
-                .setSni(address ? "" : tls.getServerName())
-                .build());
+        return UpstreamTlsContext.newBuilder().setCommonTlsContext(common).setSni(address ? "" : tls.getServerName());
     }
 
     /**

@@ -55,6 +55,7 @@ public final class XdsResourceCache {
     private final TrafficPolicies policies;
     private final HostAddresses addresses;
     private final ServiceOutline outline;
+    private final InstanceTls instanceTls;
     private final ResourceNameInterner names = new ResourceNameInterner();
 
     /** The resource that was last built for each key. It may be outdated, or already collected. */
@@ -64,7 +65,12 @@ public final class XdsResourceCache {
     private final ReferenceQueue<VersionedResource> collected = new ReferenceQueue<>();
 
     public XdsResourceCache(
-            ServiceDirectory services, TrafficPolicies policies, HostAddresses addresses, ServiceOutline outline) {
+            ServiceDirectory services,
+            TrafficPolicies policies,
+            HostAddresses addresses,
+            ServiceOutline outline,
+            InstanceTls instanceTls) {
+        this.instanceTls = instanceTls;
         this.outline = outline;
         this.services = services;
         this.policies = policies;
@@ -216,7 +222,7 @@ public final class XdsResourceCache {
                 throw new IllegalArgumentException(kind.label() + " do not belong to one service");
             case LISTENER ->
                 name.isServer() ? InboundListenerBuilder.of(name, serviceState, nodeInfo) : ApiListenerBuilder.of(name);
-            case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo);
+            case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo, instanceTls);
             case ENDPOINTS ->
                 EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);
         };

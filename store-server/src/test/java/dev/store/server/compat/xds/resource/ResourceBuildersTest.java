@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the xDS resources that are built from services and traffic policies. */
 class ResourceBuildersTest {
+    private static final InstanceTls NO_CA = new InstanceTls("");
     private static final NodeInfo GRPC = new NodeInfo("default", "eu", "a", false, false, false, EnvoyTraits.UNKNOWN);
     private static final NodeInfo PROXY = new NodeInfo("default", "eu", "a", true, false, false, EnvoyTraits.UNKNOWN);
 
@@ -96,7 +97,7 @@ class ResourceBuildersTest {
             List<Message> result = List.of(
                     ApiListenerBuilder.of(name("shop")),
                     new RouteBuilder(name("shop"), serviceState, nodeInfo).configuration(),
-                    ClusterBuilder.of(name("shop#v2"), serviceState, nodeInfo),
+                    ClusterBuilder.of(name("shop#v2"), serviceState, nodeInfo, NO_CA),
                     EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, host -> host));
             for (Message message : result) {
                 assertThat(EnvoyRules.violations(Any.pack(message)))
@@ -112,9 +113,9 @@ class ResourceBuildersTest {
                 NodeInfo.of(Node.newBuilder().setUserAgentName("gRPC Java").build(), "default", false);
         ServiceState serviceState = new ServiceState(service(), TrafficPolicy.getDefaultInstance());
 
-        assertThat(ClusterBuilder.of(name("shop"), serviceState, java))
+        assertThat(ClusterBuilder.of(name("shop"), serviceState, java, NO_CA))
                 .matches(cluster -> cluster.hasLrsServer() && !cluster.hasOutlierDetection());
-        assertThat(ClusterBuilder.of(name("shop"), serviceState, GRPC))
+        assertThat(ClusterBuilder.of(name("shop"), serviceState, GRPC, NO_CA))
                 .matches(cluster -> !cluster.hasLrsServer() && cluster.hasOutlierDetection());
     }
 
@@ -124,8 +125,8 @@ class ResourceBuildersTest {
             if (balancing != Balancing.UNRECOGNIZED) {
                 TrafficPolicy policy =
                         TrafficPolicy.newBuilder().setBalancing(balancing).build();
-                assertThat(EnvoyRules.violations(
-                                Any.pack(ClusterBuilder.of(name("shop"), new ServiceState(service(), policy), PROXY))))
+                assertThat(EnvoyRules.violations(Any.pack(
+                                ClusterBuilder.of(name("shop"), new ServiceState(service(), policy), PROXY, NO_CA))))
                         .isEmpty();
             }
         }
@@ -269,7 +270,8 @@ class ResourceBuildersTest {
         assertThat(ClusterBuilder.of(
                                 name("shop"),
                                 new ServiceState(service(named), TrafficPolicy.getDefaultInstance()),
-                                PROXY)
+                                PROXY,
+                                NO_CA)
                         .getTypedExtensionProtocolOptionsCount())
                 .isOne();
     }
@@ -357,7 +359,7 @@ class ResourceBuildersTest {
     void aProxyNoticesLostInstancesInTimeAndAGatewayHasSmallBuffers() throws Exception {
         NodeInfo gateway = new NodeInfo("default", "", "", true, false, false, new EnvoyTraits(40, true));
 
-        var cluster = ClusterBuilder.of(name("shop"), new ServiceState(service(), policy(POLICY)), gateway);
+        var cluster = ClusterBuilder.of(name("shop"), new ServiceState(service(), policy(POLICY)), gateway, NO_CA);
 
         assertThat(cluster.getUpstreamConnectionOptions().hasTcpKeepalive()).isTrue();
         assertThat(cluster.getConnectTimeout()).isEqualTo(Durations.fromMillis(250));
@@ -373,7 +375,7 @@ class ResourceBuildersTest {
                 new ResolvedService("shop", 7, all.build(), 30, false, List.of(), List.of()),
                 TrafficPolicy.getDefaultInstance());
 
-        assertThat(ClusterBuilder.of(name("shop"), state, GRPC)
+        assertThat(ClusterBuilder.of(name("shop"), state, GRPC, NO_CA)
                         .getOutlierDetection()
                         .getFailurePercentageThreshold()
                         .getValue())

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which clients and servers use TLS, depending on the policy and on the ports of the instances. */
 class TransportSocketBuilderTest {
+    private static final InstanceTls NO_CA = new InstanceTls("");
     private static final NodeInfo PLAIN = new NodeInfo("default", "", "", false, false, false, EnvoyTraits.UNKNOWN);
     private static final NodeInfo CERTIFIED = new NodeInfo("default", "", "", false, false, true, EnvoyTraits.UNKNOWN);
     private static final NodeInfo PROXY = new NodeInfo("default", "", "", true, false, true, EnvoyTraits.UNKNOWN);
@@ -53,7 +54,7 @@ class TransportSocketBuilderTest {
 
     /** The port that a client calls according to its resources; negative if it calls without TLS. */
     private static int calledPort(ServiceState serviceState, NodeInfo nodeInfo) {
-        Cluster cluster = ClusterBuilder.of(name("shop"), serviceState, nodeInfo);
+        Cluster cluster = ClusterBuilder.of(name("shop"), serviceState, nodeInfo, NO_CA);
         assertThat(EnvoyRules.violations(Any.pack(cluster)))
                 .as(cluster.toString())
                 .isEmpty();
@@ -141,7 +142,7 @@ class TransportSocketBuilderTest {
     }
 
     private static List<String> names(ServiceState serviceState) throws Exception {
-        return ClusterBuilder.of(name("shop#v2"), serviceState, CERTIFIED)
+        return ClusterBuilder.of(name("shop#v2"), serviceState, CERTIFIED, NO_CA)
                 .getTransportSocket()
                 .getTypedConfig()
                 .unpack(UpstreamTlsContext.class)

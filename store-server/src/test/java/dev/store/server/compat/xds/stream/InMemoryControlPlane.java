@@ -9,6 +9,7 @@ import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
 import dev.store.server.compat.xds.ScriptedClient;
 import dev.store.server.compat.xds.resource.HostAddresses;
+import dev.store.server.compat.xds.resource.InstanceTls;
 import dev.store.server.compat.xds.resource.ProxySecrets;
 import dev.store.server.compat.xds.resource.ResourceKind;
 import dev.store.server.compat.xds.resource.ResourceName.ServiceKey;
@@ -69,7 +70,8 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
                 () -> nanos);
         context = new XdsContext(
                 "n1",
-                new XdsResourceCache(this, this, new HostAddresses(resolver, serviceKey -> {}), outline),
+                new XdsResourceCache(
+                        this, this, new HostAddresses(resolver, serviceKey -> {}), outline, new InstanceTls("")),
                 registry,
                 new GatewayView(new GatewayParser((group, name, type, content) -> null)),
                 new ProxySecrets(null, Authorizer.open()),

@@ -1,0 +1,48 @@
+package dev.store.server.settings;
+
+import dev.store.server.core.settings.Setting;
+import dev.store.server.core.settings.SettingType;
+import dev.store.server.core.settings.SettingValues;
+import dev.store.server.core.settings.SettingsSection;
+
+/**
+ * The settings of the section {@code tls} that say how proxies verify certificates.
+ *
+ * @param instanceCa the CAs of instances that have only a TLS port; empty if it is not set
+ * @param hardFail whether proxies refuse the certificates of a CA that lacks a current revocation list
+ */
+public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
+    /** The value of {@code tls.instance-ca} that turns the verification off. */
+    public static final String NO_CA = "none";
+
+    static final ProxyTlsSettings DEFAULT = new ProxyTlsSettings("", false);
+
+    /** The declarations, which follow the other settings of their section. */
+    record Declared(Setting<String> instanceCa, Setting<String> revocations) {
+        Declared(SettingsSection section) {
+            this(
+                    section.setting(
+                            "instance-ca",
+                            SettingType.text(
+                                    "|none|system|store|/[A-Za-z0-9._/-]{1,250}\\.(pem|crt)",
+                                    "system, store, none, or the absolute path of a .pem or .crt file"),
+                            "",
+                            "CAs with which proxies verify an instance that has only an https or grpcs port, unless a"
+                                    + " traffic policy sets up TLS. system: those of the proxy's operating system."
+                                    + " store: ca.pem of tls.proxy-certificates. A path names a file on the proxy's"
+                                    + " machine. none: no verification. Default: no verification, with a warning."),
+                    section.setting(
+                            "proxy-revocations",
+                            SettingType.oneOf("soft-fail", "hard-fail"),
+                            "soft-fail",
+                            "What proxies do while a CA lacks a current list in tls.revocations. soft-fail: they accept"
+                                    + " revoked certificates of all CAs. hard-fail: they refuse all certificates of"
+                                    + " that CA."));
+        }
+
+        ProxyTlsSettings read(SettingValues values) {
+            return new ProxyTlsSettings(
+                    values.get(instanceCa), values.get(revocations).equalsIgnoreCase("hard-fail"));
+        }
+    }
+}
