@@ -29,7 +29,12 @@ apply = lambda version: (entered.set(), threading.Event().wait())
 threading.Thread(target=client.config, args=["g", "n", apply], daemon=True).start()
 entered.wait()
 """
-    registers = "client.register('s', '127.0.0.1', 1, ttl=900), client.lead('e', '', lambda _: time.sleep(900))\n"
+    # An exit during the campaign's first request would leave a lease whose id is unknown. It holds nothing.
+    registers = """
+leads = threading.Event()
+client.register('s', '127.0.0.1', 1, ttl=900), client.lead('e', '', lambda _: (leads.set(), time.sleep(900)))
+leads.wait()
+"""
     with python("-c", PRELUDE + RESOURCES + registers + blocked_callback) as process:
         assert process.wait(LONG) == 0
     assert not admin.registered() and not admin.call("Lease.List").leases
