@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  * @param serving whether Store's own clients treat the instance as healthy
  */
 record ExportedInstance(Instance instance, String address, List<Port> ports, boolean serving) {
+    private static final int ISTIO_PORT_CHARACTERS = 62;
 
     /**
      * Selects the instances to export. The API server rejects a whole slice for one bad address, so those are left out.
      * Instances that came from this cluster are left out too, which prevents loops.
+     *
+     * @param forIstio whether the address may be a host name, and port names must be shorter
      */
     static List<ExportedInstance> select(
-            ResolveResponse service, Ownership ownership, boolean allowHostNames, Problems problems) {
+            ResolveResponse service, Ownership ownership, boolean forIstio, Problems problems) {
         List<ExportedInstance> selected = new ArrayList<>();
         for (InstanceState state : service.getInstancesList()) {
             Instance instance = state.getInstance();
@@ -37,19 +40,20 @@ record ExportedInstance(Instance instance, String address, List<Port> ports, boo
                 continue;
             }
             String name = "the instance " + instance.getNode() + "/" + instance.getId();
-            String address = usableAddress(instance.getAddress(), allowHostNames);
+            String address = usableAddress(instance.getAddress(), forIstio);
             if (address == null) {
                 problems.add(
                         "InstanceSkipped",
                         name + " has the address " + instance.getAddress() + " (expected: a routable IP address"
-                                + (allowHostNames ? " or a host name)" : ")"));
+                                + (forIstio ? " or a host name)" : ")"));
             } else if (instance.getPortsCount() == 0) {
                 problems.add("InstanceSkipped", name + " has no port");
             } else {
                 boolean starting = state.getChecksList().stream().anyMatch(CheckState::getNeverWell);
                 boolean serving = state.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL
                         || (service.getProtected() && !starting);
-                selected.add(new ExportedInstance(instance, address, renamedPorts(instance, problems), serving));
+                selected.add(
+                        new ExportedInstance(instance, address, renamedPorts(instance, forIstio, problems), serving));
             }
         }
         return selected;
@@ -70,7 +74,7 @@ record ExportedInstance(Instance instance, String address, List<Port> ports, boo
         return serving && !instance.getDraining();
     }
 
-    private static @Nullable String usableAddress(String address, boolean allowHostNames) {
+    private static @Nullable String usableAddress(String address, boolean forIstio) {
         if (address.contains("%")) {
             return null; // An IPv6 scope has no meaning on another host.
         }
@@ -83,14 +87,17 @@ record ExportedInstance(Instance instance, String address, List<Port> ports, boo
             return special ? null : InetAddresses.toAddrString(ip);
         }
         String host = address.toLowerCase(Locale.ROOT);
-        boolean valid = Names.isHostName(host) && !host.matches("localhost|[0-9.]+");
-        return allowHostNames && valid ? host : null;
+        boolean valid = Names.isHostName(host) && !host.matches("localhost|(.*\\.)?[0-9]+");
+        return forIstio && valid ? host : null;
     }
 
-    private static List<Port> renamedPorts(Instance instance, Problems problems) {
+    private static List<Port> renamedPorts(Instance instance, boolean forIstio, Problems problems) {
         Map<String, Port> byName = new LinkedHashMap<>();
         for (Port port : instance.getPortsList()) {
             String name = port.getName().isEmpty() ? ExportedPorts.DEFAULT : Names.dnsLabel(port.getName());
+            if (forIstio) {
+                name = Names.shorten(name, ISTIO_PORT_CHARACTERS);
+            }
             if (byName.putIfAbsent(name, port.toBuilder().setName(name).build()) != null) {
                 problems.add("PortSkipped", "the port " + port.getName() + " and another port both map to " + name);
             }

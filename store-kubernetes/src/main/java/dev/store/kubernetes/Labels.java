@@ -32,6 +32,9 @@ final class Labels {
     static final String KEYS = PREFIX + "keys";
     static final String REFRESHED = PREFIX + "refreshed";
 
+    /** The label that says whether a ServiceEntry has no endpoints. */
+    static final String EMPTY = PREFIX + "empty";
+
     // Standard labels.
     static final String MANAGED_BY = "app.kubernetes.io/managed-by";
     static final String VERSION = "app.kubernetes.io/version";

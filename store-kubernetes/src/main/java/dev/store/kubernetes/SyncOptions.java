@@ -6,7 +6,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +172,13 @@ final class SyncOptions {
         leaderTtl();
         resync();
         listenAddresses();
+    }
+
+    /** The namespaces of {@code --istio-export-to}, without the repetitions that Istio refuses. */
+    List<String> istioExportTo(String ownNamespace) {
+        Map<String, String> unique = new LinkedHashMap<>();
+        istioExportTo.forEach(name -> unique.putIfAbsent(name.equals(".") ? ownNamespace : name, name));
+        return unique.containsKey("*") ? List.of("*") : List.copyOf(unique.values());
     }
 
     Duration leaderTtl() {

@@ -7,6 +7,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ResolveResponse;
+import dev.store.kubernetes.ServiceEntryMapping.Specs;
 import dev.store.seeds.Cases;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -201,8 +203,73 @@ class ExportMappingTest {
                 });
     }
 
+    @Test
+    void serviceEntriesCallEachInstanceOnlyOnItsOwnPortsAndAreStable() {
+        Cases.run(100, random -> {
+            List<String> hosts = List.of("db.default.store", "db.example").subList(0, 1 + random.nextInt(2));
+            Specs current = new Specs(Map.of("hosts", hosts), Map.of());
+            for (int step = 0; step < 4; step++) {
+                source.clear();
+                for (int i = random.nextInt(3); i >= 0; i--) {
+                    List<String> names = new ArrayList<>(List.of("", "http", "grpc", "sql", "admin"));
+                    Collections.shuffle(names, random);
+                    var instance =
+                            add("10.0.0." + (i + 1), 80).getInstanceBuilder().clearPorts();
+                    names.subList(0, 1 + random.nextInt(3))
+                            .forEach(name ->
+                                    instance.addPortsBuilder().setName(name).setNumber(80 + random.nextInt(9)));
+                }
+                current = entries(entries(current));
+
+                assertThat(entries(current)).isEqualTo(current);
+                assertThat(current.main()).containsEntry("hosts", hosts);
+                Stream.concat(Stream.of(current.main()), current.further().values().stream())
+                        .forEach(ExportMappingTest::assertIstioCallsOnlyRegisteredPorts);
+            }
+        });
+    }
+
+    private static void assertIstioCallsOnlyRegisteredPorts(Map<String, Object> spec) {
+        for (Map<?, ?> port : maps(spec, "ports")) {
+            assertThat(maps(spec, "endpoints"))
+                    .isNotEmpty()
+                    .allMatch(endpoint ->
+                            endpoint.get("ports") instanceof Map<?, ?> own && own.containsKey(port.get("name")));
+            if ("TCP".equals(port.get("protocol"))) {
+                assertThat(spec).containsEntry("hosts", List.of("db.default.store"));
+            }
+        }
+    }
+
+    private static List<Map<?, ?>> maps(Map<String, Object> spec, String field) {
+        return ((List<?>) Objects.requireNonNull(spec.get(field)))
+                .stream().<Map<?, ?>>map(item -> (Map<?, ?>) item).toList();
+    }
+
+    @Test
+    void serviceEntryHasNothingThatIstioRefuses() {
+        add("a.123", 80);
+        add("10.0.0.1", 80).getInstanceBuilder().getPortsBuilder(0).setName("p".repeat(63));
+        options.meshInternal = true;
+        options.istioExportTo = List.of(".", "shop", "bank", "bank");
+
+        Map<String, Object> spec = entry(Map.of());
+
+        assertThat(spec).containsEntry("exportTo", List.of(".", "bank"));
+        assertThat(String.valueOf(maps(spec, "ports").get(0).get("name"))).hasSize(62);
+        assertThat(maps(spec, "endpoints"))
+                .map(endpoint -> String.valueOf(endpoint.get("labels")))
+                .containsExactly("{security.istio.io/tlsMode=istio}");
+        options.istioExportTo = List.of("bank", "*");
+        assertThat(entry(Map.of())).containsEntry("exportTo", List.of("*"));
+    }
+
+    private Specs entries(Specs current) {
+        return ServiceEntryMapping.specs("db", OWNERSHIP, options, select(true), current, problems);
+    }
+
     private Map<String, Object> entry(Map<String, Object> current) {
-        return ServiceEntryMapping.spec("db.default.", options, select(true), current, problems);
+        return entries(new Specs(current, Map.of())).main();
     }
 
     private Service service(@Nullable Service current) {

@@ -350,12 +350,48 @@ class SyncSafetyIT {
         sync.eventually(
                 () -> assertThat(spec.get().get("resolution").getAsString()).isEqualTo("DNS"));
         assertThat(spec.get().keySet()).contains("addresses", "exportTo");
+        sync.eventually(
+                () -> assertThat(sync.read("serviceentries/pay-api.grpc-web").toString())
+                        .contains("10.2.0.7", "240.1.0.1")
+                        .doesNotContain("pay.example.com"));
         Stream.of("10.2.0.7", "pay.example.com")
                 .forEach(id ->
                         sync.store.services().deregister("Pay_API", "vm", id).join());
         sync.eventually(() -> assertThat(spec.get().get("endpoints")).isEqualTo(SyncFixture.json("[]")));
+        assertThat(sync.read("serviceentries/pay-api").toString()).contains("\"store.dev/empty\":\"true\"");
         sync.store.services().forget("Pay_API").join();
-        sync.eventually(() -> assertThat(sync.exists("serviceentries/pay-api")).isFalse());
+        sync.eventually(() -> assertThat(sync.list("serviceentries")).isEmpty());
+    }
+
+    /** An admission policy stands for Istio's webhook. */
+    @Test
+    @Tag("long")
+    void anInstanceLeavesAServiceEntryWhoseUpdateIsRejected() {
+        sync.plane.installServiceEntryCrd();
+        String admission = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic";
+        sync.api.create(admission + "ies", SyncFixture.json("""
+                {metadata: {name: refuse}, spec: {
+                  matchConstraints: {resourceRules: [
+                    {apiGroups: ['networking.istio.io'], apiVersions: ['*'], operations: [UPDATE], resources: ['*']}]},
+                  validations: [{expression: "object.spec.endpoints.all(e, e.address != '10.2.9.9')", message: refused}]}}
+                """).toString());
+        sync.api.create(
+                admission + "ybindings",
+                SyncFixture.json("{metadata: {name: refuse}, spec: {policyName: refuse, validationActions: [Deny]}}")
+                        .toString());
+        sync.register("db", "10.2.0.2");
+        var unused = sync.start("east", "--to-istio=db");
+        sync.eventually(
+                () -> assertThat(sync.read("serviceentries/db").toString()).contains("10.2.0.1"));
+
+        sync.register("db", "10.2.9.9");
+        sync.awaitEvent("db", "Rejected", "refused");
+        sync.store.services().deregister("db", "vm", "10.2.0.1").join();
+
+        sync.eventually(
+                () -> assertThat(sync.read("serviceentries/db").get("spec").toString())
+                        .contains("10.2.0.2")
+                        .doesNotContain("10.2.0.1"));
     }
 
     private void awaitSynced() {
