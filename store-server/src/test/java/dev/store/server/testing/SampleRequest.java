@@ -42,7 +42,8 @@ public final class SampleRequest {
 
     private static @Nullable Object value(String name, FieldDescriptor field, int depth) {
         return switch (field.getJavaType()) {
-            case STRING -> name;
+            // A shorter upload id would be rejected before authorization.
+            case STRING -> field.getName().equals("upload_id") ? "upload-of-caller-" + name : name;
             case BYTE_STRING -> ByteString.copyFromUtf8(name);
             case MESSAGE -> depth == 0 ? null : message(name, field.getMessageType(), depth - 1);
             default -> null;
