@@ -198,7 +198,7 @@ final class ExportedPorts {
                         .allMatch(port -> port.getName().equals(DEFAULT) || numbers.contains(port.getNumber()));
     }
 
-    private boolean isAlwaysFirst(String name) {
+    boolean isAlwaysFirst(String name) {
         return instances.stream()
                 .flatMap(instance -> instance.ports().stream().skip(1))
                 .noneMatch(port -> port.getName().equals(name));

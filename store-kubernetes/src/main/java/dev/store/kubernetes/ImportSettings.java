@@ -175,7 +175,15 @@ record ImportSettings(Service service) {
     }
 
     private boolean isChosen(ServicePort port) {
-        String chosen = Labels.annotation(service, Labels.PORT);
-        return chosen.equals(port.getName()) || chosen.equals(String.valueOf(port.getPort()));
+        List<String> chosen = Splitter.on('/').splitToList(Labels.annotation(service, Labels.PORT));
+        return chosen.contains(port.getName()) || chosen.contains(String.valueOf(port.getPort()));
+    }
+
+    /** The chosen port as {@code NAME/NUMBER}, which still selects it after one of the two has changed. */
+    Optional<String> chosenPort() {
+        return ports().stream()
+                .filter(port -> !Labels.annotation(service, Labels.PORT).isEmpty() && isChosen(port))
+                .findFirst()
+                .map(port -> (port.getName() == null ? "" : port.getName() + "/") + port.getPort());
     }
 }

@@ -26,16 +26,22 @@ final class LastValidSettings {
     /** By the id prefix of the Service's instances. */
     private final Map<String, Map<String, String>> annotations = new ConcurrentHashMap<>();
 
-    /** The value of {@link Ownership#SETTINGS_METADATA}, such as {@code port=http,weight=50}. */
+    /** The value of {@link Ownership#SETTINGS_METADATA}, such as {@code port=http/80,weight=50}. */
     static String record(Service service) {
         Map<String, String> set = new TreeMap<>();
-        RECORDED.forEach(name -> set.put(name.substring(Labels.PREFIX.length()), Labels.annotation(service, name)));
+        Map<String, String> all = annotationsOf(service);
+        RECORDED.forEach(name -> set.put(name.substring(Labels.PREFIX.length()), all.getOrDefault(name, "")));
         return Joiner.on(',').withKeyValueSeparator('=').join(Maps.filterValues(set, value -> !value.isEmpty()));
     }
 
     void remember(Service valid) {
-        annotations.put(
-                InstanceMapping.idPrefix(valid), Map.copyOf(valid.getMetadata().getAnnotations()));
+        annotations.put(InstanceMapping.idPrefix(valid), annotationsOf(valid));
+    }
+
+    private static Map<String, String> annotationsOf(Service service) {
+        Map<String, String> all = new HashMap<>(service.getMetadata().getAnnotations());
+        new ImportSettings(service).chosenPort().ifPresent(port -> all.put(Labels.PORT, port));
+        return all;
     }
 
     /** Takes a Service's annotations from one of its instances, unless they are known. */

@@ -4,112 +4,47 @@ import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Maps a Store service to the specs of Istio ServiceEntry objects. Istio calls every endpoint of an entry on each of its ports, and
- * merges entries that have the same host. So ports that different instances serve go into different entries.
- */
+/** Maps a Store service to the spec of an Istio ServiceEntry. */
 final class ServiceEntryMapping {
     /** The limit in Istio's CRD. */
     private static final int MAX_ENDPOINTS = 4_096;
 
     private static final int DEFAULT_WEIGHT = 100;
 
-    /**
-     * The specs of one service.
-     *
-     * @param main that of the entry with the service's name, which users may edit
-     * @param further the others, by the name of their first port
-     */
-    record Specs(Map<String, Object> main, Map<String, Map<String, Object>> further) {}
-
-    /**
-     * What the ports of one entry have in common.
-     *
-     * @param allowsAliases whether the entry can have the hosts that a user has added
-     */
-    private record PortGroup(List<ExportedInstance> instances, boolean allowsAliases) {}
-
     private ServiceEntryMapping() {}
 
     /**
-     * Builds the specs. Istio's endpoints have no health, so only ready instances are listed.
+     * Builds the spec. Istio's endpoints have no health, so only ready instances are listed.
      *
-     * @param current the existing specs. The main one's other fields and hosts stay, and so do its ports while there are no instances
+     * @param current the existing spec. Its other fields and hosts stay, and so do its ports while there are no instances
      */
-    static Specs specs(
+    static Map<String, Object> spec(
             String service,
             Ownership ownership,
             SyncOptions options,
             List<ExportedInstance> instances,
-            Specs current,
+            Map<String, Object> current,
             Problems problems) {
-        Map<String, Object> main = withoutEndpoints(service, ownership, options, instances, current.main);
-        if (instances.isEmpty()) {
-            return new Specs(main, Map.of());
+        List<ExportedInstance> ready =
+                instances.stream().filter(ExportedInstance::ready).toList();
+        if (ready.size() > MAX_ENDPOINTS) {
+            problems.add("TooManyEndpoints", "a ServiceEntry holds only the first " + MAX_ENDPOINTS + " instances");
+            ready = ready.subList(0, MAX_ENDPOINTS);
         }
-        Map<String, Map<?, ?>> existing = portsByName(current.main);
-        current.further.values().forEach(spec -> portsByName(spec).forEach(existing::putIfAbsent));
-        ExportedPorts exported = new ExportedPorts(
-                instances,
-                Maps.transformValues(existing, port -> port.get("number") instanceof Integer number ? number : 0));
-        Map<PortGroup, List<Map<Object, Object>>> groups = new LinkedHashMap<>();
-        // A port number that no instance has could only capture other traffic.
-        exported.list(port -> String.valueOf(port.getNumber()), problems).stream()
-                .skip(exported.defaultIsAdded() ? 1 : 0)
-                .forEach(port -> {
-                    Map<Object, Object> fields = port(port, existing.getOrDefault(port.getName(), Map.of()));
-                    PortGroup group = new PortGroup(
-                            serving(instances, port.getName(), exported.defaultName()), allowsAliases(fields, main));
-                    groups.computeIfAbsent(group, key -> new ArrayList<>()).add(fields);
-                });
-        main.put("ports", List.of());
-        Optional<PortGroup> first =
-                groups.keySet().stream().filter(PortGroup::allowsAliases).findFirst();
-        Map<String, Map<String, Object>> further = new TreeMap<>();
-        groups.forEach((group, ports) -> {
-            Map<String, Object> spec = main;
-            if (!first.equals(Optional.of(group))) {
-                spec = new TreeMap<>(main);
-                if (!group.allowsAliases) {
-                    spec.put("hosts", items(main, "hosts").limit(1).toList());
-                }
-                further.put(String.valueOf(ports.get(0).get("name")), spec);
-            }
-            spec.put("ports", ports);
-            Set<String> names = portsByName(spec).keySet();
-            spec.put(
-                    "endpoints",
-                    ready(group.instances, problems)
-                            .map(instance -> endpoint(instance, exported.defaultName(), names, options.meshInternal))
-                            .toList());
-        });
-        return new Specs(main, further);
-    }
-
-    private static Map<String, Object> withoutEndpoints(
-            String service,
-            Ownership ownership,
-            SyncOptions options,
-            List<ExportedInstance> instances,
-            Map<String, Object> current) {
-        String hostPrefix = Names.dnsLabel(service) + "." + Names.dnsLabel(ownership.storeNamespace()) + ".";
         // The CRD accepts a host name under STATIC, but only DNS resolves it.
-        boolean onlyIps = instances.stream()
-                .filter(ExportedInstance::ready)
-                .map(ExportedInstance::address)
-                .allMatch(InetAddresses::isInetAddress);
+        boolean onlyIps = ready.stream().map(ExportedInstance::address).allMatch(InetAddresses::isInetAddress);
         Map<String, Object> spec = new TreeMap<>(current);
+        String hostPrefix = Names.dnsLabel(service) + "." + Names.dnsLabel(ownership.storeNamespace()) + ".";
         Stream<String> aliases =
                 items(current, "hosts").map(String::valueOf).filter(host -> !host.startsWith(hostPrefix));
         spec.put(
@@ -122,43 +57,88 @@ final class ServiceEntryMapping {
         if (!options.istioExportTo.isEmpty()) {
             spec.put("exportTo", options.istioExportTo(ownership.targetNamespace()));
         }
+        if (!instances.isEmpty()) {
+            Map<String, Map<?, ?>> existing = portsByName(current);
+            ExportedPorts exported = new ExportedPorts(
+                    instances,
+                    Maps.transformValues(existing, port -> port.get("number") instanceof Integer number ? number : 0));
+            // A port number that no instance has could only capture other traffic.
+            List<Port> ports = exported.list(port -> String.valueOf(port.getNumber()), problems).stream()
+                    .skip(exported.defaultIsAdded() ? 1 : 0)
+                    .filter(port -> suitsHosts(port(port, existing), spec, problems))
+                    .toList();
+            spec.put("ports", ports.stream().map(port -> port(port, existing)).toList());
+            spec.put(
+                    "endpoints",
+                    ready.stream()
+                            .map(instance -> endpoint(
+                                    instance, numbers(instance, ports, exported, problems), options.meshInternal))
+                            .toList());
+        }
         return spec;
     }
 
-    private static List<ExportedInstance> serving(List<ExportedInstance> instances, String port, String defaultName) {
-        return instances.stream()
-                .filter(instance -> port.equals(defaultName)
-                        || instance.ports().stream().map(Port::getName).anyMatch(port::equals))
-                .toList();
-    }
-
-    /** Istio refuses several hosts unless the protocol carries a host name. A port that it has accepted stays. */
-    private static boolean allowsAliases(Map<Object, Object> port, Map<String, Object> main) {
-        return items(main, "hosts").count() == 1
+    /** Istio refuses several hosts unless each protocol carries a host name. A port that it has accepted stays. */
+    private static boolean suitsHosts(Map<Object, Object> port, Map<String, Object> spec, Problems problems) {
+        boolean suits = items(spec, "hosts").count() == 1
                 || String.valueOf(port.get("protocol")).matches("(?i)http[s2]?|grpc(-web)?|tls")
-                || items(main, "ports").anyMatch(port::equals);
-    }
-
-    private static Stream<ExportedInstance> ready(List<ExportedInstance> instances, Problems problems) {
-        if (instances.stream().filter(ExportedInstance::ready).count() > MAX_ENDPOINTS) {
-            problems.add("TooManyEndpoints", "a ServiceEntry holds only the first " + MAX_ENDPOINTS + " instances");
+                || items(spec, "ports").anyMatch(port::equals);
+        if (!suits) {
+            problems.add(
+                    "PortSkipped",
+                    "Istio allows the TCP or UDP port " + port.get("name") + " only in an entry with one host");
         }
-        return instances.stream().filter(ExportedInstance::ready).limit(MAX_ENDPOINTS);
+        return suits;
     }
 
-    /** A spec without the endpoints whose addresses are not ready any more. */
+    /**
+     * The numbers with which an instance serves the entry's ports. Istio calls every endpoint on every port. A second entry for the
+     * same host could avoid that, but it gets another virtual IP address, which breaks the TCP ports of both.
+     */
+    private static Map<String, Integer> numbers(
+            ExportedInstance instance, List<Port> ports, ExportedPorts exported, Problems problems) {
+        Map<String, Integer> own = ExportedPorts.served(instance, exported.defaultName()).stream()
+                .collect(Collectors.toMap(Port::getName, Port::getNumber));
+        Map<String, Integer> numbers = new TreeMap<>();
+        for (Port port : ports) {
+            Port first = instance.firstPort();
+            if (own.containsKey(port.getName())) {
+                numbers.put(port.getName(), own.get(port.getName()));
+            } else if (exported.isAlwaysFirst(port.getName()) && protocol(port).equals(protocol(first))) {
+                // The first port is being renamed.
+                numbers.put(port.getName(), first.getNumber());
+            } else {
+                problems.warn(
+                        "PortMissing",
+                        "Istio also calls the instances without the port " + port.getName()
+                                + " on its number; give all instances the same ports",
+                        "");
+            }
+        }
+        return numbers;
+    }
+
+    /** A spec without the endpoints that are not ready any more. */
     static Map<String, Object> withoutUnready(Map<String, Object> current, List<ExportedInstance> instances) {
-        Set<String> ready = instances.stream()
+        Set<List<?>> ready = instances.stream()
                 .filter(ExportedInstance::ready)
-                .map(ExportedInstance::address)
+                .flatMap(instance ->
+                        instance.ports().stream().map(port -> List.of(instance.address(), port.getNumber())))
                 .collect(Collectors.toSet());
         Map<String, Object> spec = new TreeMap<>(current);
         spec.put(
                 "endpoints",
                 items(current, "endpoints")
                         .filter(item -> item instanceof Map<?, ?> endpoint
-                                && ready.contains(String.valueOf(endpoint.get("address"))))
+                                && endpoint.get("ports") instanceof Map<?, ?> ports
+                                && ports.values().stream()
+                                        .anyMatch(number ->
+                                                ready.contains(Arrays.asList(endpoint.get("address"), number))))
                         .toList());
+        if (!hasEndpoints(spec)) {
+            // Envoy would look up the entry's own host.
+            spec.put("resolution", "STATIC");
+        }
         return spec;
     }
 
@@ -187,11 +167,16 @@ final class ServiceEntryMapping {
         return ports;
     }
 
-    private static Map<Object, Object> port(Port port, Map<?, ?> existing) {
-        String declared = port.getProtocol();
-        if (declared.isEmpty()) {
-            declared = port.getName().equals("udp") ? "udp" : Protocols.ofName(port.getName());
+    private static String protocol(Port port) {
+        if (!port.getProtocol().isEmpty()) {
+            return port.getProtocol();
         }
+        return port.getName().equals("udp") ? "udp" : Protocols.ofName(port.getName());
+    }
+
+    private static Map<Object, Object> port(Port port, Map<String, Map<?, ?>> published) {
+        Map<?, ?> existing = published.getOrDefault(port.getName(), Map.of());
+        String declared = protocol(port);
         Map<Object, Object> fields = new LinkedHashMap<>(existing);
         fields.put("name", port.getName());
         fields.put("number", port.getNumber());
@@ -213,16 +198,12 @@ final class ServiceEntryMapping {
     }
 
     private static Map<String, Object> endpoint(
-            ExportedInstance exported, String defaultName, Set<String> portNames, boolean hasSidecar) {
+            ExportedInstance exported, Map<String, Integer> ports, boolean hasSidecar) {
         Instance instance = exported.instance();
         Map<String, Object> endpoint = new TreeMap<>();
         endpoint.put("address", exported.address());
         endpoint.put("weight", instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight());
-        endpoint.put(
-                "ports",
-                ExportedPorts.served(exported, defaultName).stream()
-                        .filter(port -> portNames.contains(port.getName()))
-                        .collect(Collectors.toMap(Port::getName, Port::getNumber)));
+        endpoint.put("ports", ports);
         String locality = instance.getRegion() + (instance.getZone().isEmpty() ? "" : "/" + instance.getZone());
         if (!locality.isEmpty()) {
             endpoint.put("locality", locality);

@@ -7,7 +7,6 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.ResolveResponse;
-import dev.store.kubernetes.ServiceEntryMapping.Specs;
 import dev.store.seeds.Cases;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -204,41 +203,38 @@ class ExportMappingTest {
     }
 
     @Test
-    void serviceEntriesCallEachInstanceOnlyOnItsOwnPortsAndAreStable() {
-        Cases.run(100, random -> {
-            List<String> hosts = List.of("db.default.store", "db.example").subList(0, 1 + random.nextInt(2));
-            Specs current = new Specs(Map.of("hosts", hosts), Map.of());
-            for (int step = 0; step < 4; step++) {
-                source.clear();
-                for (int i = random.nextInt(3); i >= 0; i--) {
-                    List<String> names = new ArrayList<>(List.of("", "http", "grpc", "sql", "admin"));
-                    Collections.shuffle(names, random);
-                    var instance =
-                            add("10.0.0." + (i + 1), 80).getInstanceBuilder().clearPorts();
-                    names.subList(0, 1 + random.nextInt(3))
-                            .forEach(name ->
-                                    instance.addPortsBuilder().setName(name).setNumber(80 + random.nextInt(9)));
-                }
-                current = entries(entries(current));
+    void serviceEntryReachesARenamedFirstPortAndReportsAMissingOne() {
+        add("10.0.0.1", 7001).getInstanceBuilder().getPortsBuilder(0).setName("http");
+        Map<String, Object> before = entry(Map.of());
+        Instance.Builder next = add("10.0.0.2", 7002).getInstanceBuilder();
+        next.getPortsBuilder(0).setName("web").setProtocol("http");
 
-                assertThat(entries(current)).isEqualTo(current);
-                assertThat(current.main()).containsEntry("hosts", hosts);
-                Stream.concat(Stream.of(current.main()), current.further().values().stream())
-                        .forEach(ExportMappingTest::assertIstioCallsOnlyRegisteredPorts);
-            }
-        });
+        assertThat(maps(entry(before), "endpoints"))
+                .map(endpoint -> String.valueOf(endpoint.get("ports")))
+                .containsExactly("{http=7001, web=7001}", "{http=7002, web=7002}");
+        assertThat(problems.all()).isEmpty();
+
+        next.addPortsBuilder().setName("sql").setNumber(5432);
+        assertThat(maps(entry(before), "ports")).hasSize(3);
+        assertThat(maps(entry(Map.of("hosts", List.of("db.example"))), "ports")).hasSize(2);
+        assertThat(problems.all().keySet())
+                .extracting(Problems.Problem::reason)
+                .containsExactly("PortMissing", "PortSkipped");
     }
 
-    private static void assertIstioCallsOnlyRegisteredPorts(Map<String, Object> spec) {
-        for (Map<?, ?> port : maps(spec, "ports")) {
-            assertThat(maps(spec, "endpoints"))
-                    .isNotEmpty()
-                    .allMatch(endpoint ->
-                            endpoint.get("ports") instanceof Map<?, ?> own && own.containsKey(port.get("name")));
-            if ("TCP".equals(port.get("protocol"))) {
-                assertThat(spec).containsEntry("hosts", List.of("db.default.store"));
-            }
-        }
+    @Test
+    void rejectedServiceEntryLosesOnlyTheEndpointsThatAreNotReady() {
+        Instance.Builder first = add("db.example", 80).getInstanceBuilder();
+        Instance.Builder second = add("db.example", 81).getInstanceBuilder();
+        Map<String, Object> before = entry(Map.of());
+
+        first.setDraining(true);
+        assertThat(maps(ServiceEntryMapping.withoutUnready(before, select(true)), "endpoints"))
+                .containsExactly(maps(before, "endpoints").get(1));
+        second.setDraining(true);
+        assertThat(ServiceEntryMapping.withoutUnready(before, select(true)))
+                .containsEntry("endpoints", List.of())
+                .containsEntry("resolution", "STATIC");
     }
 
     private static List<Map<?, ?>> maps(Map<String, Object> spec, String field) {
@@ -264,12 +260,8 @@ class ExportMappingTest {
         assertThat(entry(Map.of())).containsEntry("exportTo", List.of("*"));
     }
 
-    private Specs entries(Specs current) {
-        return ServiceEntryMapping.specs("db", OWNERSHIP, options, select(true), current, problems);
-    }
-
     private Map<String, Object> entry(Map<String, Object> current) {
-        return entries(new Specs(current, Map.of())).main();
+        return ServiceEntryMapping.spec("db", OWNERSHIP, options, select(true), current, problems);
     }
 
     private Service service(@Nullable Service current) {

@@ -135,6 +135,11 @@ public record TlsSettings(
                 PROXY_CERTIFICATES,
                 proxyCertificates.map(Path::toString).orElse(""),
                 "tls.mode: require together with it");
+        values.check(
+                proxyCertificates.isPresent() || !proxies.instanceCa().equals("store"),
+                PROXIES.instanceCa(),
+                "store",
+                "tls.proxy-certificates together with it");
         if (mode == TlsMode.OFF) {
             // Otherwise an operator might believe that the certificate is in use.
             values.check(

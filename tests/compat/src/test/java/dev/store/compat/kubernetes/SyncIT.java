@@ -372,6 +372,11 @@ class SyncIT {
                             pod.version()))
                     .containsExactly(List.of(8080, List.of("a", "b"), "pay", 30, version)));
         }
+
+        sync.patch("services/rich", "{spec: {ports: [{name: metrics, port: 9090}, {name: web, port: 8080}]}}");
+        sync.awaitEvent("rich", "InvalidSetting", "store.dev/port");
+        sync.plane.kubelet().runPod(sync.namespace, "rich-1", Map.of("app", "rich"), "10.1.8.2", "a");
+        sync.awaitDefaultPorts("rich", "10.1.8.1:8080", "10.1.8.2:8080");
     }
 
     @Test

@@ -350,10 +350,7 @@ class SyncSafetyIT {
         sync.eventually(
                 () -> assertThat(spec.get().get("resolution").getAsString()).isEqualTo("DNS"));
         assertThat(spec.get().keySet()).contains("addresses", "exportTo");
-        sync.eventually(
-                () -> assertThat(sync.read("serviceentries/pay-api.grpc-web").toString())
-                        .contains("10.2.0.7", "240.1.0.1")
-                        .doesNotContain("pay.example.com"));
+        sync.awaitEvent("pay-api", "PortMissing", "grpc-web");
         Stream.of("10.2.0.7", "pay.example.com")
                 .forEach(id ->
                         sync.store.services().deregister("Pay_API", "vm", id).join());
