@@ -66,10 +66,11 @@ func TestFailedResolutionKeepsLastValue(t *testing.T) {
 		subscription, versions := f.subscribe(f.admin, options)
 		await(f, versions)
 		broken := &pb.ConfigDraft{Key: passwordKey, Type: pb.ConfigType_CONFIG_TYPE_YAML, Content: []byte("a: 1"), Secret: true}
-		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i"}}}))
+		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i", "j"}}}))
 		f.eventually(func() bool { return subscription.Unresolved() != nil })
 		f.is(subscription.Unresolved(), store.ErrPlaceholderUnresolved)
 
+		options.InstanceID = "j" // The rollout status has one row for each instance.
 		restarted := must(f.admin.SubscribeConfig(f.ctx, "g", "n", options, acceptAll))
 		current, _ := restarted.Current()
 		f.equal([]any{current.Content(), current.Stale, restarted.Unresolved() != nil}, "[one true true]")
