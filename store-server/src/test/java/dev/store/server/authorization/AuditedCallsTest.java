@@ -57,6 +57,7 @@ class AuditedCallsTest {
             "store.v1.Access/ListRoles",
             "store.v1.Access/ListTokens",
             "store.v1.Access/ListUsers",
+            "store.v1.Config/Plan",
             "store.v1.Imports/Check",
             "store.v1.Maintenance/Diagnose",
             "store.v1.Maintenance/Hash",
