@@ -32,8 +32,8 @@ final class Labels {
     static final String KEYS = PREFIX + "keys";
     static final String REFRESHED = PREFIX + "refreshed";
 
-    /** The label that says whether a ServiceEntry has no endpoints. */
-    static final String EMPTY = PREFIX + "empty";
+    /** The label of a ServiceEntry that holds {@link ServiceEntryMapping#endpointsLabel}. */
+    static final String ENDPOINTS = PREFIX + "endpoints";
 
     // Standard labels.
     static final String MANAGED_BY = "app.kubernetes.io/managed-by";

@@ -156,10 +156,9 @@ final class ServiceEntryExporter implements Reconciler {
         GenericKubernetesResource entry = new GenericKubernetesResource();
         entry.setApiVersion(TYPE.getGroup() + "/" + TYPE.getVersion());
         entry.setKind(TYPE.getKind());
-        // istiod 1.29 misses the removal of the last endpoint, unless a label changes with it.
         entry.setMetadata(ownership
                 .metadata(Names.dnsLabel(name), name)
-                .addToLabels(Labels.EMPTY, String.valueOf(!ServiceEntryMapping.hasEndpoints(spec)))
+                .addToLabels(Labels.ENDPOINTS, ServiceEntryMapping.endpointsLabel(spec))
                 .build());
         entry.setAdditionalProperty(SPEC, spec);
         return entry;

@@ -135,15 +135,24 @@ final class ServiceEntryMapping {
                                         .anyMatch(number ->
                                                 ready.contains(Arrays.asList(endpoint.get("address"), number))))
                         .toList());
-        if (!hasEndpoints(spec)) {
+        if (items(spec, "endpoints").findAny().isEmpty()) {
             // Envoy would look up the entry's own host.
             spec.put("resolution", "STATIC");
         }
         return spec;
     }
 
-    static boolean hasEndpoints(Map<String, Object> spec) {
-        return items(spec, "endpoints").findAny().isPresent();
+    /**
+     * A value that changes when istiod 1.29 would miss a removal: that of the last endpoint, or of one that shares its address. A
+     * changed label makes istiod push all its configuration, so the value is constant for other lists.
+     */
+    static String endpointsLabel(Map<String, Object> spec) {
+        List<?> endpoints = items(spec, "endpoints").toList();
+        long addresses = endpoints.stream()
+                .map(item -> item instanceof Map<?, ?> endpoint ? endpoint.get("address") : item)
+                .distinct()
+                .count();
+        return addresses > 0 && addresses == endpoints.size() ? "distinct" : Names.hash(endpoints.toString());
     }
 
     /** Istio matches a port whose protocol carries no host name by address, and without one by its number alone. */

@@ -237,6 +237,22 @@ class ExportMappingTest {
                 .containsEntry("resolution", "STATIC");
     }
 
+    @Test
+    void labelChangesOnlyWithTheRemovalsThatIstioWouldMiss() {
+        List<Instance.Builder> instances = Stream.of("10.0.0.1", "10.0.0.1", "10.0.0.1", "10.0.0.2")
+                .map(address -> add(address, 80 + source.getInstancesCount()).getInstanceBuilder())
+                .toList();
+        List<String> labels = new ArrayList<>(List.of(ServiceEntryMapping.endpointsLabel(entry(Map.of()))));
+
+        for (Instance.Builder instance : instances) {
+            instance.setDraining(true);
+            labels.add(ServiceEntryMapping.endpointsLabel(entry(Map.of())));
+        }
+
+        assertThat(labels.remove(3)).isEqualTo(labels.get(2));
+        assertThat(labels).doesNotHaveDuplicates();
+    }
+
     private static List<Map<?, ?>> maps(Map<String, Object> spec, String field) {
         return ((List<?>) Objects.requireNonNull(spec.get(field)))
                 .stream().<Map<?, ?>>map(item -> (Map<?, ?>) item).toList();

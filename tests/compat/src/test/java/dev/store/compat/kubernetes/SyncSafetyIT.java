@@ -355,7 +355,9 @@ class SyncSafetyIT {
                 .forEach(id ->
                         sync.store.services().deregister("Pay_API", "vm", id).join());
         sync.eventually(() -> assertThat(spec.get().get("endpoints")).isEqualTo(SyncFixture.json("[]")));
-        assertThat(sync.read("serviceentries/pay-api").toString()).contains("\"store.dev/empty\":\"true\"");
+        assertThat(sync.read("serviceentries/pay-api").toString())
+                .contains("store.dev/endpoints")
+                .doesNotContain("distinct");
         sync.store.services().forget("Pay_API").join();
         sync.eventually(() -> assertThat(sync.list("serviceentries")).isEmpty());
     }
