@@ -95,6 +95,17 @@ class BackupScriptTest {
     }
 
     @Test
+    void deletesThePartialFileOfAKilledBackup() throws Exception {
+        Path partial = Files.createFile(backups().resolve(OLD + ".812-1f3a9c07e5.part"));
+        Path foreign = Files.createFile(backups().resolve(OTHER + ".813-1f3a9c07e6.part"));
+
+        assertThat(backUp("14").exitCode()).isZero();
+
+        assertThat(partial).doesNotExist();
+        assertThat(foreign).exists();
+    }
+
+    @Test
     void keepsTheNewBackupWhenTheClockWasSetBack() throws Exception {
         Files.writeString(backups().resolve("store-29990101T000000Z.snapshot"), "old");
 
