@@ -108,6 +108,17 @@ class BackgroundTrainingTest {
     }
 
     @Test
+    void prepareReportsItsFailureAndCanBeRepeatedAtOnce() throws Exception {
+        assertThat(shell("""
+                        bash bin/store server prepare &
+                        cat began; echo failed >result; wait $!
+                        bash bin/store server prepare &
+                        cat began; echo trained >result; wait $!
+                        bash bin/store server
+                        """)).containsOnlyOnce("no class archive was created").contains("uses the archive");
+    }
+
+    @Test
     void theNextTrainingRunDeletesTheFilesOfAKilledOne() throws Exception {
         Path left = Files.createDirectory(root.resolve("lib/server/classes-17.0.1.99999999.data"));
 
