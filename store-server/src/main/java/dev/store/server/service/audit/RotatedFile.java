@@ -82,9 +82,34 @@ final class RotatedFile implements AutoCloseable {
             Files.createFile(file, java.nio.file.attribute.PosixFilePermissions.asFileAttribute(OWNER));
         }
         Files.setPosixFilePermissions(file, OWNER);
+        endLastLine();
         open = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
         channel = open;
         return open;
+    }
+
+    /**
+     * Repairs the end of the file, which would otherwise spoil the next line. After a power failure, it can have zero bytes in
+     * place of the unsynced lines, or a part of a line. That part is kept.
+     */
+    private void endLastLine() {
+        if (!Files.isRegularFile(file)) {
+            return;
+        }
+        try (FileChannel repair = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            long end = repair.size();
+            while (end > 0 && repair.read(last.clear(), end - 1) == 1 && last.get(0) == 0) {
+                end--;
+            }
+            repair.truncate(end);
+            if (end > 0 && last.get(0) != '\n') {
+                repair.write(ByteBuffer.wrap(new byte[] {'\n'}), end);
+            }
+        } catch (IOException e) {
+            // The file may still accept new lines, and the append reports it if not.
+            return;
+        }
     }
 
     private void rotate() throws IOException {

@@ -46,6 +46,22 @@ class AuditLogTest {
         assertThat(line.get("what").toString()).isEqualTo("{\"put\":{\"key\":\"app/a\"}}");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "whole\n", "whole\npart"})
+    void aLineAfterAPowerFailureStartsOnALineOfItsOwn(String survived) throws IOException {
+        for (int zeros : List.of(0, 700)) {
+            Path path = Files.writeString(directory.resolve("audit.log"), survived + "\0".repeat(zeros));
+
+            try (RotatedFile file = new RotatedFile(path, 1 << 20, 2)) {
+                file.append("next\n");
+            }
+
+            assertThat(Files.readAllLines(path))
+                    .containsExactlyElementsOf(
+                            Stream.concat(survived.lines(), Stream.of("next")).toList());
+        }
+    }
+
     @Test
     void eachOperationOfATransactionIsNamed() throws IOException {
         TxnRequest txn = TxnRequest.newBuilder()
