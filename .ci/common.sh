@@ -71,6 +71,8 @@ debian_packages_of() {
     patroni) echo patroni python3-etcd ;;
     pgrep) echo procps ;;
     promtool) echo prometheus ;;
+    qemu-img) echo qemu-utils ;;
+    qemu-system-x86_64) echo qemu-system-x86 ;;
     setpriv) echo util-linux ;;
     ip | tc) echo iproute2 ;;
     *) echo "$1" ;;
