@@ -241,7 +241,9 @@ def test_uvicorn_stays_registered_until_its_last_worker_exits(admin):
         return {int(entry.key.removeprefix(b"workers/")) for entry in admin.client.scan("workers/")}
 
     options = ["--app-dir", PROGRAMS, "--port", 0, "--workers", 2, "--lifespan", "on", "lifespan:application"]
-    with python("-m", "uvicorn", *options, *([] if OLD else ["--timeout-worker-healthcheck", LONG])) as server:
+    # If uvicorn pings a worker while that exits, it waits for the whole timeout before it starts another one.
+    healthcheck = [] if OLD else ["--timeout-worker-healthcheck", int(LONG) // 3]
+    with python("-m", "uvicorn", *options, *healthcheck) as server:
         eventually(lambda: len(workers()) == 2)
         created = admin.registered()[0].create_revision
         os.kill(stopped := max(workers()), signal.SIGTERM)
