@@ -30,6 +30,9 @@ final class ExportedPorts {
     private final Map<String, Integer> published;
     private final String defaultName;
 
+    /** The names of the ports that are not the first of their instance. */
+    private final Set<String> laterNames;
+
     /**
      * Chooses the default port.
      *
@@ -39,6 +42,10 @@ final class ExportedPorts {
     ExportedPorts(List<ExportedInstance> instances, Map<String, Integer> published) {
         this.instances = instances;
         this.published = new LinkedHashMap<>(published);
+        this.laterNames = instances.stream()
+                .flatMap(instance -> instance.ports().stream().skip(1))
+                .map(Port::getName)
+                .collect(Collectors.toSet());
         this.defaultName = chooseDefault();
         // Callers keep their number when the default port is renamed.
         published.entrySet().stream()
@@ -199,9 +206,7 @@ final class ExportedPorts {
     }
 
     boolean isAlwaysFirst(String name) {
-        return instances.stream()
-                .flatMap(instance -> instance.ports().stream().skip(1))
-                .noneMatch(port -> port.getName().equals(name));
+        return !laterNames.contains(name);
     }
 
     private Stream<Port> named(String name) {

@@ -108,7 +108,7 @@ record ImportSettings(Service service) {
                         "one of the Service's ipFamilies, or both"))
                 .or(() -> check(
                         Labels.PORT,
-                        port -> ports().stream().anyMatch(this::isChosen),
+                        port -> !port.contains("/") && ports().stream().anyMatch(this::isChosen),
                         "the name or number of a port of the Service"))
                 .or(() -> check(
                         Labels.WEIGHT,

@@ -166,9 +166,8 @@ final class ServiceImporter implements Reconciler {
             Labels.warnOfIgnored(source, problems);
             Optional<String> mistake = new ImportSettings(source).mistake();
             mistake.ifPresent(text -> problems.add("InvalidSetting", text));
-            Optional<Service> last = lastValid.of(source).filter(service -> InstanceMapping.storeName(service)
-                    .equals(name));
-            Service service = mistake.isEmpty() ? source : last.orElse(null);
+            Service service =
+                    mistake.isEmpty() ? source : lastValidIn(name, source).orElse(null);
             if (service == null) {
                 continue;
             }
@@ -179,10 +178,16 @@ final class ServiceImporter implements Reconciler {
             }
             defaultNameTaken |= defaultName;
             instancesOf(service, problems)
-                    .or(() -> last.flatMap(previous -> instancesOf(previous, problems)))
+                    .or(() -> lastValidIn(name, source).flatMap(previous -> instancesOf(previous, problems)))
                     .ifPresentOrElse(desired::putAll, () -> undecided.add(InstanceMapping.idPrefix(source)));
         }
         return desired;
+    }
+
+    /** A Service with its last valid annotations, if they put it into this Store service. */
+    private Optional<Service> lastValidIn(String name, Service service) {
+        return lastValid.of(service).filter(last -> InstanceMapping.storeName(last)
+                .equals(name));
     }
 
     /** Empty while the objects that the Service's annotations need are not listed. */

@@ -134,6 +134,10 @@ class SyncIT {
         sync.awaitInstances("typo", "10.1.3.1", "10.1.3.2");
         assertThat(sync.instances("typo-" + sync.namespace)).isEmpty();
 
+        sync.patch(
+                "services/typo", "{metadata: {annotations: {'store.dev/service': typo, 'store.dev/port': '80/UDP'}}}");
+        sync.awaitEvent("typo", "InvalidSetting", "store.dev/port");
+
         sync.patch("services/typo", "{metadata: {annotations: null}}");
         sync.awaitInstances("typo-" + sync.namespace, "10.1.3.1", "10.1.3.2");
         sync.awaitInstances("typo");
