@@ -17,8 +17,8 @@ from ._members import Members, Pace
 
 # How long a ping of a suspected connection has no competitor.
 HEAD_START_SECONDS = 0.4
+TICK_SECONDS = 0.2
 
-_TICK_SECONDS = 0.2
 _PING_SECONDS = 10.0
 _RECHECK_SECONDS = 2.0
 _AVOID_HUNG_SECONDS = 5.0
@@ -38,11 +38,11 @@ class Monitor:
 
     async def run(self) -> None:
         while True:
-            await asyncio.sleep(_TICK_SECONDS)
             self._replacing = {old: task for old, task in self._replacing.items() if not task.done()}
             for connection in self._members.connections - self._candidates:
                 if not connection.retired and connection not in self._replacing:
                     self._check(connection)
+            await asyncio.sleep(TICK_SECONDS)
 
     def _check(self, connection: Connection) -> None:
         members, now = self._members, time.monotonic()

@@ -5,6 +5,7 @@ runs on a daemon thread. Application code never runs on that loop, so it cannot 
 a resource's state. The blocking and the asyncio interface read that state, and wait for it through a Signal.
 """
 
+import _thread
 import asyncio
 import math
 import selectors
@@ -19,7 +20,7 @@ from typing import Any, Generic, TypeVar
 from . import _process
 from ._calls import Calls
 from ._errors import MovedError, StoreError, client_closed, log
-from ._monitor import Monitor
+from ._monitor import TICK_SECONDS, Monitor
 from ._retries import Kind, action, backoff, is_transient, jitter, requested_delay
 from ._settings import Settings
 from ._subscriptions import Subscriptions
@@ -58,7 +59,14 @@ class Session(Calls):
     def _start_monitor(self) -> None:
         if not self._monitored and _process.can_start_threads():
             self._monitored = True
-            self.submit(Monitor(self.members).run)
+            # The first call would otherwise wait for the private loop and for its thread to start.
+            _thread.start_new_thread(self._monitor_after_tick, ())
+
+    def _monitor_after_tick(self) -> None:
+        if not self.changed.block(lambda: self.closed, TICK_SECONDS):
+            with suppress(RuntimeError), self.process.lock:  # The interpreter may be exiting.
+                if not self.closed and _process.can_start_threads():
+                    self.submit(Monitor(self.members).run)
 
     def open(self, resource: "Resource") -> None:
         self.process.check_usable()

@@ -18,6 +18,7 @@ Metadata = tuple[tuple[str, str], ...]
 DAY = 86400.0
 _DEFAULT_ENDPOINTS = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"
 _MAX_ENDPOINTS = 64
+_USUAL_FILE_BYTES = 16 << 10
 _MAX_FILE_BYTES = 4 << 20
 _MAX_TOKEN_CHARACTERS = 48 << 10
 _ADDRESS = re.compile(r"(?:http://)?(\[[0-9a-fA-F:.]{2,45}\]|[\w.-]{1,253})(?::(\d{1,5}))?/?", re.ASCII)
@@ -62,7 +63,9 @@ def _read(name: str, path: str) -> str:
         raise ValueError(f"{name} must be the path of a PEM file, not its content")
     try:
         with open(path, "rb") as file:
-            data = file.read(_MAX_FILE_BYTES + 1)
+            data = file.read(_USUAL_FILE_BYTES)  # A read allocates a buffer of the size that it asks for.
+            if len(data) == _USUAL_FILE_BYTES:
+                data += file.read(_MAX_FILE_BYTES)
     except OSError as error:
         raise ValueError(f"cannot read the {name} file {path}: {error.strerror}") from None
     if len(data) > _MAX_FILE_BYTES:
