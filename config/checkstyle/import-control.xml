@@ -99,6 +99,7 @@
       <subpackage name="locks"><allow pkg="dev.store.server.service.locks"/></subpackage>
       <subpackage name="maintenance"><allow pkg="dev.store.server.service.maintenance"/></subpackage>
       <subpackage name="quota"><allow pkg="dev.store.server.service.quota"/></subpackage>
+      <subpackage name="regions"><allow pkg="dev.store.server.service.regions"/></subpackage>
       <subpackage name="subscription"><allow pkg="dev.store.server.service.subscription"/></subpackage>
       <subpackage name="traffic"><allow pkg="dev.store.server.service.traffic"/></subpackage>
     </subpackage>

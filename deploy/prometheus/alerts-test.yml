@@ -570,6 +570,41 @@ tests:
             exp_annotations:
               summary: "the continuous backup has a gap"
               description: "`store doctor` names the revisions that cannot be restored."
+  - name: StoreRegionCopyStale
+    interval: 1m
+    input_series:
+      - series: 'store_region_copy_stale{job="store",instance="n1",source="us",store_namespace="shop",part="services"}'
+        values: '1x10'
+      - series: 'store_region_copy_stale{job="store",instance="n1",source="ap",store_namespace="shop",part="services"}'
+        values: '0x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StoreRegionCopyStale
+        exp_alerts:
+          - exp_labels:
+              job: store
+              part: services
+              severity: warning
+              source: us
+              store_namespace: shop
+            exp_annotations:
+              summary: "the copy from region us is stale"
+              description: "`store region status` shows its age and the cause."
+  - name: StoreServiceFailingOver
+    interval: 1m
+    input_series:
+      - series: 'store_services_failing_over{job="store",instance="n1"}'
+        values: '2x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StoreServiceFailingOver
+        exp_alerts:
+          - exp_labels:
+              job: store
+              severity: warning
+            exp_annotations:
+              summary: "callers are sent to another region or a standby"
+              description: "`store region status` names the services."
   - name: StoreHasProblems
     interval: 1m
     input_series:

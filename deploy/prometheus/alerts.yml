@@ -200,6 +200,22 @@ groups:
         annotations:
           summary: "the continuous backup has a gap"
           description: "`store doctor` names the revisions that cannot be restored."
+      - alert: StoreRegionCopyStale
+        expr: max by (namespace, job, source, store_namespace, part) (store_region_copy_stale) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the copy from region {{ $labels.source }} is stale"
+          description: "`store region status` shows its age and the cause."
+      - alert: StoreServiceFailingOver
+        expr: max by (namespace, job) (store_services_failing_over) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "callers are sent to another region or a standby"
+          description: "`store region status` names the services."
       - alert: StoreHasProblems
         expr: store_problems > 0
         for: 30m

@@ -102,9 +102,10 @@ function instanceOf(event) {
 function service(event) {
     if (!event.instance) {
         const deleted = event.action === "EVENT_ACTION_DELETED";
+        const changed = event.part === "policy" ? "Service policy updated" : `Callers moved: ${event.part}`;
         return {
             link: link(event, "services", deleted ? {} : { service: event.name }),
-            summary: deleted ? "Service deleted" : "Service policy updated",
+            summary: deleted ? "Service deleted" : changed,
         };
     }
     const { noun, ...subject } = instanceOf(event);

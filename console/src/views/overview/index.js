@@ -11,6 +11,7 @@ import { eventList, noEvents } from "../events/list.js";
 import { ClusterStatus } from "./cluster-status.js";
 import { Counts } from "./counts.js";
 import { members } from "./members.js";
+import { Regions } from "./regions.js";
 import { periodChoice, requestCharts } from "./requests.js";
 import { unknownVerdict, verdict } from "./verdict.js";
 
@@ -22,6 +23,7 @@ const RECENT_CHANGES = 8;
 export default class OverviewView extends View {
     #cluster = new ClusterStatus(this);
     #counts = new Counts(this);
+    #regions = new Regions(this, () => this.#cluster.query.value);
     #changes = new EventFeed(
         this,
         () => this.#selection(),
@@ -43,7 +45,8 @@ export default class OverviewView extends View {
         return html`${pageHeader({ title: "Overview", description, actions })} ${this.#verdict()}
         ${this.#counts.render()}
         ${cluster && can("read", "cluster") ? requestCharts(cluster, this.#cluster.samples) : nothing}
-        ${cluster ? this.#members(cluster) : nothing} ${this.#selection() ? this.#recentChanges() : nothing}`;
+        ${cluster ? this.#members(cluster) : nothing} ${this.#regions.render()}
+        ${this.#selection() ? this.#recentChanges() : nothing}`;
     }
 
     #verdict() {

@@ -201,6 +201,7 @@ class ConfigEntry(google.protobuf.message.Message):
     USES_GRAY_FIELD_NUMBER: builtins.int
     REVIEW_FIELD_NUMBER: builtins.int
     PRINCIPAL_NAME_FIELD_NUMBER: builtins.int
+    ORIGIN_FIELD_NUMBER: builtins.int
     @property
     def key(self) -> global___ConfigKey: ...
     version: builtins.int
@@ -270,6 +271,9 @@ class ConfigEntry(google.protobuf.message.Message):
         """Set if the version was approved, or overrode an approval rule."""
     principal_name: builtins.str
     """The name that an identity provider gave the principal, such as a person's full name; otherwise empty. It is not unique."""
+    @property
+    def origin(self) -> global___ConfigOrigin:
+        """Set if the version is a copy from another region. Its author, comment and review are then those of the original."""
     def __init__(
         self,
         *,
@@ -303,12 +307,41 @@ class ConfigEntry(google.protobuf.message.Message):
         uses_gray: builtins.bool = ...,
         review: global___ConfigReview | None = ...,
         principal_name: builtins.str = ...,
+        origin: global___ConfigOrigin | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "key", b"key", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "key", b"key", "origin", b"origin", "review", b"review"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "origin", b"origin", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
 
 global___ConfigEntry = ConfigEntry
+
+@typing_extensions.final
+class ConfigOrigin(google.protobuf.message.Message):
+    """The original of a copied version."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    REGION_FIELD_NUMBER: builtins.int
+    VERSION_FIELD_NUMBER: builtins.int
+    REVISION_FIELD_NUMBER: builtins.int
+    PRINCIPAL_FIELD_NUMBER: builtins.int
+    region: builtins.str
+    """Its home."""
+    version: builtins.int
+    """Its number, its revision and its publisher there."""
+    revision: builtins.int
+    principal: builtins.str
+    def __init__(
+        self,
+        *,
+        region: builtins.str = ...,
+        version: builtins.int = ...,
+        revision: builtins.int = ...,
+        principal: builtins.str = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["principal", b"principal", "region", b"region", "revision", b"revision", "version", b"version"]) -> None: ...
+
+global___ConfigOrigin = ConfigOrigin
 
 @typing_extensions.final
 class ConfigCanaryStep(google.protobuf.message.Message):

@@ -12,6 +12,9 @@ checks, and ids of instances, are 1 to 512 characters without control characters
 A node can have its own record, with an address, metadata and checks. The record is an instance of the reserved
 service "/nodes", whose `node` is the node's name in lower case and whose `id` is "node". Its checks and its
 `draining` apply to all instances on that node. Lists and watches of all services omit "/nodes".
+
+While a service fails over (see ServicePolicy), Resolve and watches also return the healthy instances of the target. Their node
+begins with the target's name and a slash. They cannot be changed through this service.
 """
 import builtins
 import collections.abc
@@ -736,6 +739,10 @@ class ServicePolicy(google.protobuf.message.Message):
     ZONE_MIN_HEALTHY_FIELD_NUMBER: builtins.int
     DEFAULT_VERSION_FIELD_NUMBER: builtins.int
     OUTLIERS_FIELD_NUMBER: builtins.int
+    FAILOVER_FIELD_NUMBER: builtins.int
+    FAILOVER_MIN_HEALTHY_FIELD_NUMBER: builtins.int
+    FAILOVER_RETURN_MS_FIELD_NUMBER: builtins.int
+    STANDBY_FOR_FIELD_NUMBER: builtins.int
     protect_percent: builtins.int
     """The protection threshold, like Envoy's panic threshold and Eureka's self-preservation. When less than this
     percentage is left of the non-draining instances that were recently healthy at the same time, Resolve returns them
@@ -755,6 +762,21 @@ class ServicePolicy(google.protobuf.message.Message):
     """The version that Resolve selects if the request names none; empty means any."""
     @property
     def outliers(self) -> global___OutlierPolicy: ...
+    @property
+    def failover(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """Where callers go when too few local instances are healthy, in order of preference; at most 16. A target is the name of a
+        region from which the service is imported, or "service:NAME" for a standby service in the same namespace. From feature
+        level 14, like the following fields.
+        """
+    failover_min_healthy: builtins.int
+    """The service fails over when fewer instances than this are healthy and not draining, 0 to 10,000; 0 means 1. If there is a
+    default version, only its instances count.
+    """
+    failover_return_ms: builtins.int
+    """How long a better choice must have been available before callers move back to it, 0 to a day; 0 means 30,000 ms."""
+    @property
+    def standby_for(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The services that may use this one as their standby; at most 100. Their readers then see its instances."""
     def __init__(
         self,
         *,
@@ -765,15 +787,41 @@ class ServicePolicy(google.protobuf.message.Message):
         zone_min_healthy: builtins.int = ...,
         default_version: builtins.str = ...,
         outliers: global___OutlierPolicy | None = ...,
+        failover: collections.abc.Iterable[builtins.str] | None = ...,
+        failover_min_healthy: builtins.int = ...,
+        failover_return_ms: builtins.int = ...,
+        standby_for: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "balancing", b"balancing", "default_version", b"default_version", "no_zone_preference", b"no_zone_preference", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent", "zone_min_healthy", b"zone_min_healthy"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "balancing", b"balancing", "default_version", b"default_version", "failover", b"failover", "failover_min_healthy", b"failover_min_healthy", "failover_return_ms", b"failover_return_ms", "no_zone_preference", b"no_zone_preference", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent", "standby_for", b"standby_for", "zone_min_healthy", b"zone_min_healthy"]) -> None: ...
     @typing.overload
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms"]) -> typing_extensions.Literal["protect_hold_ms"] | None: ...
     @typing.overload
     def WhichOneof(self, oneof_group: typing_extensions.Literal["_protect_percent", b"_protect_percent"]) -> typing_extensions.Literal["protect_percent"] | None: ...
 
 global___ServicePolicy = ServicePolicy
+
+@typing_extensions.final
+class ServiceFailover(google.protobuf.message.Message):
+    """The leader's decision to send the callers of a service elsewhere."""
+
+    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+
+    TARGET_FIELD_NUMBER: builtins.int
+    EVACUATION_FIELD_NUMBER: builtins.int
+    target: builtins.str
+    """One of ServicePolicy.failover."""
+    evacuation: builtins.bool
+    """The region is evacuated, so callers get none of the local instances."""
+    def __init__(
+        self,
+        *,
+        target: builtins.str = ...,
+        evacuation: builtins.bool = ...,
+    ) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["evacuation", b"evacuation", "target", b"target"]) -> None: ...
+
+global___ServiceFailover = ServiceFailover
 
 @typing_extensions.final
 class OutlierPolicy(google.protobuf.message.Message):
@@ -1222,15 +1270,20 @@ class SetPolicyResponse(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
     HEADER_FIELD_NUMBER: builtins.int
+    WARNINGS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    @property
+    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The failover targets that cannot be used yet."""
     def __init__(
         self,
         *,
         header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        warnings: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "warnings", b"warnings"]) -> None: ...
 
 global___SetPolicyResponse = SetPolicyResponse
 
@@ -1353,6 +1406,7 @@ class ServiceSummary(google.protobuf.message.Message):
     PROTECTED_FIELD_NUMBER: builtins.int
     LAST_CHANGE_REVISION_FIELD_NUMBER: builtins.int
     POLICY_FIELD_NUMBER: builtins.int
+    FAILOVER_FIELD_NUMBER: builtins.int
     service: builtins.str
     instances: builtins.int
     passing: builtins.int
@@ -1365,6 +1419,9 @@ class ServiceSummary(google.protobuf.message.Message):
     @property
     def policy(self) -> global___ServicePolicy:
         """The policy that was set; absent if none."""
+    @property
+    def failover(self) -> global___ServiceFailover:
+        """Set while the service fails over."""
     def __init__(
         self,
         *,
@@ -1377,9 +1434,10 @@ class ServiceSummary(google.protobuf.message.Message):
         protected: builtins.bool = ...,
         last_change_revision: builtins.int = ...,
         policy: global___ServicePolicy | None = ...,
+        failover: global___ServiceFailover | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["policy", b"policy"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["critical", b"critical", "draining", b"draining", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["failover", b"failover", "policy", b"policy"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["critical", b"critical", "draining", b"draining", "failover", b"failover", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]) -> None: ...
 
 global___ServiceSummary = ServiceSummary
 
@@ -1418,6 +1476,7 @@ class ResolveRequest(google.protobuf.message.Message):
     LIMIT_FIELD_NUMBER: builtins.int
     EVERY_FIELD_NUMBER: builtins.int
     AFTER_FIELD_NUMBER: builtins.int
+    FROM_REGION_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
@@ -1452,12 +1511,16 @@ class ResolveRequest(google.protobuf.message.Message):
     also cut off before 16 MiB. Without one, a larger response fails with RESOURCE_EXHAUSTED/RESULT_TOO_LARGE.
     """
     every: builtins.bool
-    """Returns instances of any status and version, including draining ones, without zone preference."""
+    """Returns instances of any status and version, including draining ones, without zone preference and without failover."""
     @property
     def after(self) -> global___InstanceRef:
         """Only instances that sort after this one by node and id. For the next page, pass the last instance of the previous
         page. Its `service` is ignored.
         """
+    from_region: builtins.str
+    """Returns the copy that is imported from this region. Fails with NOT_FOUND/REGION_NOT_FOUND if there is none. The name of this
+    region selects its own instances, without failover.
+    """
     def __init__(
         self,
         *,
@@ -1476,9 +1539,10 @@ class ResolveRequest(google.protobuf.message.Message):
         limit: builtins.int = ...,
         every: builtins.bool = ...,
         after: global___InstanceRef | None = ...,
+        from_region: builtins.str = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["after", b"after", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after", b"after", "caller_region", b"caller_region", "caller_zone", b"caller_zone", "draining", b"draining", "every", b"every", "limit", b"limit", "metadata", b"metadata", "namespace", b"namespace", "read", b"read", "region", b"region", "service", b"service", "statuses", b"statuses", "tags", b"tags", "version", b"version", "zone", b"zone"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["after", b"after", "caller_region", b"caller_region", "caller_zone", b"caller_zone", "draining", b"draining", "every", b"every", "from_region", b"from_region", "limit", b"limit", "metadata", b"metadata", "namespace", b"namespace", "read", b"read", "region", b"region", "service", b"service", "statuses", b"statuses", "tags", b"tags", "version", b"version", "zone", b"zone"]) -> None: ...
 
 global___ResolveRequest = ResolveRequest
 
@@ -1494,6 +1558,8 @@ class ResolveResponse(google.protobuf.message.Message):
     POLICY_FIELD_NUMBER: builtins.int
     LOCAL_FIELD_NUMBER: builtins.int
     MORE_FIELD_NUMBER: builtins.int
+    FAILOVER_FIELD_NUMBER: builtins.int
+    FROM_REGION_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     @property
@@ -1515,6 +1581,11 @@ class ResolveResponse(google.protobuf.message.Message):
     """True if the response is restricted to the caller's zone or region."""
     more: builtins.bool
     """True if more instances match. Repeat the request with `after` set to the last instance."""
+    @property
+    def failover(self) -> global___ServiceFailover:
+        """Set while the service fails over. The policy then has `no_zone_preference`, unless the request has turned failover off."""
+    from_region: builtins.str
+    """As in the request. An older member ignores that field, and leaves this one empty."""
     def __init__(
         self,
         *,
@@ -1526,9 +1597,11 @@ class ResolveResponse(google.protobuf.message.Message):
         policy: global___ServicePolicy | None = ...,
         local: builtins.bool = ...,
         more: builtins.bool = ...,
+        failover: global___ServiceFailover | None = ...,
+        from_region: builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "policy", b"policy"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "instances", b"instances", "known", b"known", "last_change_revision", b"last_change_revision", "local", b"local", "more", b"more", "policy", b"policy", "protected", b"protected"]) -> None: ...
+    def HasField(self, field_name: typing_extensions.Literal["failover", b"failover", "header", b"header", "policy", b"policy"]) -> builtins.bool: ...
+    def ClearField(self, field_name: typing_extensions.Literal["failover", b"failover", "from_region", b"from_region", "header", b"header", "instances", b"instances", "known", b"known", "last_change_revision", b"last_change_revision", "local", b"local", "more", b"more", "policy", b"policy", "protected", b"protected"]) -> None: ...
 
 global___ResolveResponse = ResolveResponse
 
@@ -1544,6 +1617,8 @@ class WatchServicesRequest(google.protobuf.message.Message):
     NODES_FIELD_NUMBER: builtins.int
     KNOWN_FIELD_NUMBER: builtins.int
     READABLE_ONLY_FIELD_NUMBER: builtins.int
+    FROM_REGION_FIELD_NUMBER: builtins.int
+    LOCAL_ONLY_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     service: builtins.str
@@ -1567,6 +1642,10 @@ class WatchServicesRequest(google.protobuf.message.Message):
     """With all_instances or names: leaves out the services that the caller may not read, instead of denying the request.
     Open the watch again after the caller's permissions have changed.
     """
+    from_region: builtins.str
+    """With `service`: as in ResolveRequest."""
+    local_only: builtins.bool
+    """Sends only this cluster's own instances, without failover. A watch of `names` always does."""
     def __init__(
         self,
         *,
@@ -1578,9 +1657,11 @@ class WatchServicesRequest(google.protobuf.message.Message):
         nodes: builtins.bool = ...,
         known: collections.abc.Iterable[global___KnownService] | None = ...,
         readable_only: builtins.bool = ...,
+        from_region: builtins.str = ...,
+        local_only: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["all_instances", b"all_instances", "names", b"names", "scope", b"scope", "service", b"service"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "known", b"known", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "from_region", b"from_region", "known", b"known", "local_only", b"local_only", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service"]) -> None: ...
     def WhichOneof(self, oneof_group: typing_extensions.Literal["scope", b"scope"]) -> typing_extensions.Literal["service", "all_instances", "names"] | None: ...
 
 global___WatchServicesRequest = WatchServicesRequest

@@ -12,6 +12,9 @@ checks, and ids of instances, are 1 to 512 characters without control characters
 A node can have its own record, with an address, metadata and checks. The record is an instance of the reserved
 service "/nodes", whose `node` is the node's name in lower case and whose `id` is "node". Its checks and its
 `draining` apply to all instances on that node. Lists and watches of all services omit "/nodes".
+
+While a service fails over (see ServicePolicy), Resolve and watches also return the healthy instances of the target. Their node
+begins with the target's name and a slash. They cannot be changed through this service.
 """
 import abc
 import collections.abc

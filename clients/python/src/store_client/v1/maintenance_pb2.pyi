@@ -52,6 +52,7 @@ class StatusResponse(google.protobuf.message.Message):
     FEATURE_LEVEL_FIELD_NUMBER: builtins.int
     HISTORY_FIELD_NUMBER: builtins.int
     PARENT_HISTORY_FIELD_NUMBER: builtins.int
+    USES_REGIONS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     name: builtins.str
@@ -96,6 +97,8 @@ class StatusResponse(google.protobuf.message.Message):
     """The cluster's history, as `store backup list` names it. Empty before version 0.4.0, and in ClusterStatus."""
     parent_history: builtins.str
     """The history from whose continuous backup the cluster was restored; empty if none is recorded."""
+    uses_regions: builtins.bool
+    """Whether the cluster has a link to another region or a failover policy, so that Regions.Status has something to say."""
     def __init__(
         self,
         *,
@@ -118,9 +121,10 @@ class StatusResponse(google.protobuf.message.Message):
         feature_level: global___FeatureLevelStatus | None = ...,
         history: builtins.str = ...,
         parent_history: builtins.str = ...,
+        uses_regions: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["feature_level", b"feature_level", "header", b"header", "log", b"log", "storage", b"storage", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "feature_level", b"feature_level", "group_id", b"group_id", "header", b"header", "history", b"history", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "parent_history", b"parent_history", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "version", b"version", "watches", b"watches"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["commit", b"commit", "feature_level", b"feature_level", "group_id", b"group_id", "header", b"header", "history", b"history", "leader", b"leader", "leases", b"leases", "log", b"log", "members_being_replaced", b"members_being_replaced", "memory", b"memory", "name", b"name", "parent_history", b"parent_history", "problems", b"problems", "role", b"role", "storage", b"storage", "tls", b"tls", "uptime_seconds", b"uptime_seconds", "uses_regions", b"uses_regions", "version", b"version", "watches", b"watches"]) -> None: ...
 
 global___StatusResponse = StatusResponse
 

@@ -32,6 +32,7 @@ import dev.store.cli.migration.MigrateCommands;
 import dev.store.cli.namespaces.NamespaceCommands;
 import dev.store.cli.programs.ExecCommand;
 import dev.store.cli.programs.RenderCommand;
+import dev.store.cli.regions.RegionCommands;
 import dev.store.cli.services.ServiceCommands;
 import dev.store.cli.snapshots.BackupCommands;
 import dev.store.cli.snapshots.SnapshotCommands;
@@ -119,6 +120,7 @@ final class CommandTree {
         all.put("member", MemberCommands::tree);
         all.put("status", StatusCommand::new);
         all.put("doctor", DoctorCommand::new);
+        all.put("region", RegionCommands::tree);
         all.put("snapshot", SnapshotCommands::tree);
         all.put("backup", BackupCommands::tree);
         all.put("migrate", MigrateCommands::tree);

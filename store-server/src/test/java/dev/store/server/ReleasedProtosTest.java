@@ -51,6 +51,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.ImportsGrpc.getServiceDescriptor(),
             dev.store.api.v1.GatewayGrpc.getServiceDescriptor(),
             dev.store.api.v1.NamespacesGrpc.getServiceDescriptor(),
+            dev.store.api.v1.RegionsGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
             dev.store.api.v1.ReviewGrpc.getServiceDescriptor(),
             dev.store.api.v1.SubscriptionsGrpc.getServiceDescriptor(),

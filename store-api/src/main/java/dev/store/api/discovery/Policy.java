@@ -4,6 +4,7 @@ import com.google.protobuf.TextFormat;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ServicePolicy;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The settings of a whole service: the panic threshold ("protection"), load balancing and outlier ejection. The cluster
@@ -71,6 +72,30 @@ public final class Policy {
     /** Sets the version for callers that specify none. */
     public Policy defaultVersion(String version) {
         return of(policy.toBuilder().setDefaultVersion(version));
+    }
+
+    /**
+     * Sets where callers go when too few local instances are healthy, in order of preference.
+     *
+     * @param targets regions from which the service is imported, or {@code service:NAME} for a standby service
+     */
+    public Policy failover(String... targets) {
+        return of(policy.toBuilder().clearFailover().addAllFailover(List.of(targets)));
+    }
+
+    /** Sets the number of healthy instances below which the service fails over. The default is 1. */
+    public Policy failoverMinHealthy(int instances) {
+        return of(policy.toBuilder().setFailoverMinHealthy(instances));
+    }
+
+    /** Sets how long the local instances must be healthy again before callers return. The default is 30 s. */
+    public Policy failoverReturn(Duration delay) {
+        return of(policy.toBuilder().setFailoverReturnMs(delay.toMillis()));
+    }
+
+    /** Lets these services use this one as their standby. */
+    public Policy standbyFor(String... services) {
+        return of(policy.toBuilder().clearStandbyFor().addAllStandbyFor(List.of(services)));
     }
 
     /** Sets the number of consecutive failures after which a caller ejects an instance, 1 to 1,000; -1 means never. */

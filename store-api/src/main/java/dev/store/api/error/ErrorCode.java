@@ -146,7 +146,13 @@ public enum ErrorCode {
     /** The change request has already been approved, rejected or withdrawn. */
     REQUEST_CLOSED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
     /** The leader has no continuous backup, or could not save and verify a snapshot in it. */
-    BACKUP_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
+    BACKUP_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
+    /** There is no link to the region, or the service or group is not imported from it. */
+    REGION_NOT_FOUND(Status.Code.NOT_FOUND, false, Outcome.DEFINITE),
+    /** The source of a link cannot be used, or the change of a link or an import is unsafe. */
+    LINK_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
+    /** The group is a copy from another region; detail {@code home}. */
+    READ_ONLY_COPY(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
 
     /** Whether an error guarantees that nothing was changed. */
     public enum Outcome {

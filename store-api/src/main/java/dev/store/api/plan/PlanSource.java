@@ -154,6 +154,16 @@ public final class PlanSource {
         missing.stream().findFirst().ifPresent(group -> notFound("group: " + group));
     }
 
+    /** Whether the source has or selects something of a group. */
+    public boolean mentions(String group) {
+        String prefix = group + "/";
+        return hasSelection()
+                || scope.contains(group)
+                || Stream.of(drafts, withheld, schemas)
+                        .map(items -> items.ceilingKey(prefix))
+                        .anyMatch(name -> name != null && name.startsWith(prefix));
+    }
+
     boolean has(String name) {
         return drafts.containsKey(name) || withheld.containsKey(name);
     }

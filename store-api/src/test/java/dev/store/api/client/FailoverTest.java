@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that calls fail over to other members within their timeout, and that reads stay monotonic. */
 @Timeout(60)
-@Order(Integer.MAX_VALUE) // Its calls must reach a member within short timeouts, which needs a warm JVM.
+@Order(Integer.MAX_VALUE) // Its calls must reach a member within short timeouts, so it avoids the busy start of the
+// suite.
 @Execution(ExecutionMode.CONCURRENT)
 class FailoverTest {
     private final FakeStore store = new FakeStore();
@@ -34,6 +36,16 @@ class FailoverTest {
     private FakeMember two;
     private FakeMember three;
     private StoreClient client;
+
+    /** The first call of a JVM loads classes for longer than those timeouts. */
+    @BeforeAll
+    static void warmUp() throws IOException, InterruptedException {
+        FailoverTest first = new FailoverTest();
+        first.start();
+        first.one.next(FakeMember.Fault.REFUSE, ErrorCode.NO_LEADER);
+        first.client.kv().put("a", "1").join();
+        first.stop();
+    }
 
     @BeforeEach
     void start() throws IOException {

@@ -7,6 +7,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,31 +28,41 @@ final class ClusterDestroy extends LocalCommand {
 
     @Override
     int run(TerminalProgress progress) throws IOException {
-        LocalCluster cluster = local.cluster(context.environment());
-        if (!yes && !confirmed(cluster)) {
+        Path directory = local.directory(context.environment());
+        List<LocalCluster> clusters = local.clusters(context.environment());
+        if (!yes
+                && !confirmed(
+                        clusters.stream()
+                                .mapToInt(cluster -> cluster.layout().size())
+                                .sum(),
+                        directory)) {
             context.err().println("store: nothing was deleted; enter y to confirm, or pass --yes");
             return ExitCode.NO;
         }
-        cluster.destroy();
-        if (cluster.layout().secure()) {
-            LocalContext.remove(cluster.layout().directory(), context.environment());
+        for (LocalCluster one : clusters) {
+            one.destroy();
+            if (one.layout().secure()) {
+                LocalContext.remove(one.layout().directory(), context.environment());
+            }
+        }
+        Optional<LocalRegions> regions = LocalRegions.read(directory);
+        if (regions.isPresent()) {
+            regions.get().forget(context.environment());
         }
         if (local.json()) {
             context.println(new Json()
                     .object()
-                    .field("destroyed", cluster.layout().directory().toString())
+                    .field("destroyed", directory.toString())
                     .endObject()
                     .take());
         } else {
-            context.println("deleted " + cluster.layout().directory());
+            context.println("deleted " + directory);
         }
         return ExitCode.OK;
     }
 
-    private boolean confirmed(LocalCluster cluster) throws IOException {
-        context.err()
-                .print("Kill " + cluster.layout().size() + " nodes and delete all data in "
-                        + cluster.layout().directory() + "? [y/N] ");
+    private boolean confirmed(int nodes, Path directory) throws IOException {
+        context.err().print("Kill " + nodes + " nodes and delete all data in " + directory + "? [y/N] ");
         context.err().flush();
         String line = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8)).readLine();
         return line != null

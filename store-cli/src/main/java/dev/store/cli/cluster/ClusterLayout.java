@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  * @param basePort the first port of the first node
  * @param secure whether TLS and access control are enabled
  * @param proxyCertificates the {@code tls.proxy-certificates} of a new cluster; only the nodes' settings files keep it
+ * @param region the {@code cluster.region} of a new cluster, likewise; empty for none
  */
 record ClusterLayout(
         Path directory,
         int size,
         int basePort,
         boolean secure,
-        @Nullable Path proxyCertificates) {
+        @Nullable Path proxyCertificates,
+        String region) {
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
@@ -40,7 +42,7 @@ record ClusterLayout(
 
     /** Creates the layout of a cluster without TLS and access control. */
     ClusterLayout(Path directory, int size, int basePort) {
-        this(directory, size, basePort, false, null);
+        this(directory, size, basePort, false, null, "");
     }
 
     ClusterLayout {
@@ -109,7 +111,8 @@ record ClusterLayout(
                     number(properties, "nodes"),
                     number(properties, "base-port"),
                     properties.getProperty("secure", "").equals("true"),
-                    null));
+                    null,
+                    ""));
         } catch (IOException e) {
             throw ClusterDirectory.unusable(directory, e);
         } catch (IllegalArgumentException e) {
@@ -169,7 +172,12 @@ record ClusterLayout(
         yaml.append("secrets:\n  key-file: ../")
                 .append(masterKey().getFileName())
                 .append('\n');
-        yaml.append("cluster:\n  name: local\n  members:\n");
+        yaml.append("cluster:\n  name: ")
+                .append(
+                        region.isEmpty()
+                                ? "local"
+                                : LocalRegions.contextName(region) + "\n  region: \"" + region + "\"")
+                .append("\n  members:\n");
         for (LocalNode member : nodes()) {
             yaml.append("    - ").append(member.name()).append('=').append(member.raftEndpoint());
             yaml.append('/').append(member.endpoint()).append('\n');

@@ -1,5 +1,6 @@
 package dev.store.cli.cluster;
 
+import dev.store.api.text.ListText;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
@@ -8,6 +9,9 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,6 +31,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  store cluster start",
             "  store cluster start --secure",
+            "  store cluster start --regions eu,us",
             "  store cluster start --nodes 5 --dir /tmp/five --base-port 17400"
         })
 final class ClusterStart extends LocalCommand {
@@ -69,6 +74,15 @@ final class ClusterStart extends LocalCommand {
             description = "How long to wait for a leader. Default: ${DEFAULT-VALUE}.")
     String wait = "60s";
 
+    @Option(
+            names = "--regions",
+            paramLabel = "NAMES",
+            order = 6,
+            description =
+                    "Start one linked cluster for each of these regions, 100 ports apart, with 1 node unless --nodes is given.")
+    @Nullable
+    String regions;
+
     ClusterStart(Context context) {
         super(context);
     }
@@ -76,6 +90,13 @@ final class ClusterStart extends LocalCommand {
     @Override
     int run(TerminalProgress progress) throws IOException {
         Path directory = local.directory(context.environment());
+        Optional<LocalRegions> saved = LocalRegions.read(directory);
+        if (regions != null || saved.isPresent()) {
+            return startRegions(
+                    regions == null ? saved.orElseThrow() : new LocalRegions(directory, ListText.texts(regions)),
+                    saved,
+                    progress);
+        }
         ClusterLayout layout = layout(directory);
         LocalCluster cluster = new LocalCluster(layout, LocalOptions.launcher(context.environment()));
         progress.status("starting " + layout.size() + " nodes in " + directory);
@@ -108,6 +129,49 @@ final class ClusterStart extends LocalCommand {
         return ExitCode.OK;
     }
 
+    private int startRegions(LocalRegions wanted, Optional<LocalRegions> saved, TerminalProgress progress)
+            throws IOException {
+        if (secure || proxyCertificates != null) {
+            throw new IllegalArgumentException(
+                    "--secure: given for local regions (expected: not given; they have no TLS)");
+        }
+        if (ClusterLayout.read(wanted.directory()).isPresent()
+                || !saved.orElse(wanted).equals(wanted)) {
+            throw new LocalFailure(
+                    "OTHER_PLAN",
+                    wanted.directory() + " has a cluster with other regions, or with none",
+                    "Delete it with `store cluster destroy`, or choose another directory with --dir.",
+                    ExitCode.CONFLICT);
+        }
+        Map<String, ClusterLayout> layouts = wanted.start(
+                nodes == null ? 1 : nodes,
+                basePort == null ? BASE_PORT_DEFAULT : basePort,
+                Durations.parseMillis("--wait", wait),
+                context.environment(),
+                progress);
+        progress.clear();
+        Json document = new Json()
+                .object()
+                .field("folder", wanted.directory().toString())
+                .array("regions");
+        List<String> lines = new ArrayList<>();
+        layouts.forEach((name, layout) -> {
+            String contextName = LocalRegions.contextName(name);
+            document.object()
+                    .field("name", name)
+                    .field("endpoints", layout.endpointText())
+                    .field("context", contextName)
+                    .endObject();
+            lines.add("region " + name + ": --context " + contextName + ", console " + layout.consoleUrl());
+        });
+        lines.add("\nTry next:\n  "
+                + Launcher.invocation(context.environment(), Path.of("").toAbsolutePath()) + " region import "
+                + wanted.names().get(1) + " --context "
+                + LocalRegions.contextName(wanted.names().get(0)) + " --service '*' --group shared");
+        context.println(local.json() ? document.endArray().endObject().take() : String.join("\n", lines));
+        return ExitCode.OK;
+    }
+
     /** Returns the layout to start. A layout saved in the directory is reused, and the options must agree with it. */
     private ClusterLayout layout(Path directory) throws IOException {
         Optional<ClusterLayout> saved = ClusterLayout.read(directory);
@@ -120,7 +184,8 @@ final class ClusterStart extends LocalCommand {
                     nodes == null ? NODES_DEFAULT : nodes,
                     basePort == null ? BASE_PORT_DEFAULT : basePort,
                     secure,
-                    proxyCertificates);
+                    proxyCertificates,
+                    "");
         }
         ClusterLayout layout = saved.get();
         boolean other =

@@ -23,7 +23,18 @@ final class ClusterStatus extends LocalCommand {
 
     @Override
     int run(TerminalProgress progress) throws IOException {
-        LocalCluster cluster = local.cluster(context.environment());
+        int exitCode = ExitCode.OK;
+        List<LocalCluster> clusters = local.clusters(context.environment());
+        for (LocalCluster cluster : clusters) {
+            if (clusters.size() > 1 && !local.json()) {
+                context.println("region " + cluster.layout().directory().getFileName());
+            }
+            exitCode = Math.max(exitCode, print(cluster));
+        }
+        return exitCode;
+    }
+
+    private int print(LocalCluster cluster) throws IOException {
         List<NodeState> states = cluster.states();
         long committed = 0;
         boolean hasLeader = false;

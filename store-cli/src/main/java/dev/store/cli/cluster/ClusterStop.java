@@ -15,7 +15,10 @@ final class ClusterStop extends LocalCommand {
 
     @Override
     int run(TerminalProgress progress) throws IOException {
-        int stopped = local.cluster(context.environment()).stop(progress);
+        int stopped = 0;
+        for (LocalCluster cluster : local.clusters(context.environment())) {
+            stopped += cluster.stop(progress);
+        }
         progress.clear();
         if (local.json()) {
             context.println(

@@ -3,9 +3,11 @@ package dev.store.cli.cluster;
 import dev.store.cli.command.Format;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,8 +40,24 @@ final class LocalOptions {
         return ClusterDirectory.of(dir, environment);
     }
 
-    LocalCluster cluster(Map<String, String> environment) {
-        return LocalCluster.existing(directory(environment), launcher(environment));
+    LocalCluster cluster(Map<String, String> environment) throws IOException {
+        Path directory = directory(environment);
+        Optional<LocalRegions> regions = LocalRegions.read(directory);
+        if (regions.isPresent()) {
+            throw new LocalFailure(
+                    "NO_CLUSTER",
+                    directory + " has several regions",
+                    "Name one of them, as in --dir "
+                            + directory.resolve(regions.get().names().get(0)) + ".",
+                    ExitCode.NO);
+        }
+        return LocalCluster.existing(directory, launcher(environment));
+    }
+
+    /** The one cluster in the directory, or those of its regions. */
+    List<LocalCluster> clusters(Map<String, String> environment) throws IOException {
+        Optional<LocalRegions> regions = LocalRegions.read(directory(environment));
+        return regions.isPresent() ? regions.get().clusters(launcher(environment)) : List.of(cluster(environment));
     }
 
     /** Returns the command that starts a server. bin/store passes its own path in STORE_LAUNCHER. */

@@ -108,6 +108,9 @@ public final class ConfigText {
     }
 
     static Origin origin(ConfigEntry entry) {
+        if (entry.hasOrigin()) {
+            return Origin.of(entry.getOrigin().getPrincipal(), "", entry.getFromInterface());
+        }
         return Origin.of(entry.getPrincipal(), entry.getFromAddress(), entry.getFromInterface());
     }
 
@@ -119,6 +122,10 @@ public final class ConfigText {
     static String cause(ConfigEntry entry) {
         String cause =
                 entry.getCause().name().substring("CONFIG_CAUSE_".length()).toLowerCase(Locale.ROOT);
+        if (entry.hasOrigin() && entry.getOrigin().getVersion() != 0) {
+            return cause + " from " + entry.getOrigin().getRegion() + " "
+                    + entry.getOrigin().getVersion();
+        }
         return entry.getFromVersion() == 0 ? cause : cause + " to " + entry.getFromVersion();
     }
 

@@ -52,6 +52,7 @@ public final class ExitCode {
                     SCHEMA_NOT_FOUND,
                     GRAY_NOT_FOUND,
                     REQUEST_NOT_FOUND,
+                    REGION_NOT_FOUND,
                     LATCH_NOT_FOUND,
                     USER_NOT_FOUND,
                     ROLE_NOT_FOUND,
@@ -94,7 +95,7 @@ public final class ExitCode {
                     LAST_ADMINISTRATOR,
                     QUOTA_EXCEEDED,
                     PLACEHOLDER_UNRESOLVED -> CONFLICT;
-            case USER_EXISTS, ROLE_EXISTS, TOKEN_EXISTS -> CONFLICT;
+            case USER_EXISTS, ROLE_EXISTS, TOKEN_EXISTS, LINK_FAILED, READ_ONLY_COPY -> CONFLICT;
             case UNAUTHENTICATED, PERMISSION_DENIED, APPROVAL_REQUIRED -> DENIED;
             case UNIMPLEMENTED, INTERNAL, BACKUP_FAILED -> FAILED;
         };

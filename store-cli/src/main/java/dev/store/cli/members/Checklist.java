@@ -42,7 +42,7 @@ final class Checklist {
 
     /** Addresses and files, for which it only matters whether they are set. */
     private static final Pattern LOCAL = Pattern.compile(
-            ".*(listen|advertise|file)|tls\\.(certificate|authorities|revocations|proxy-certificates)|access\\.providers");
+            ".*(listen|advertise|file)|tls\\.(certificate|authorities|revocations|proxy-certificates)|access\\.providers|cluster\\.link-credentials");
 
     private final ClusterProbe cluster;
     private final DoctorReport report;

@@ -24,6 +24,9 @@ enum DoctorCheck {
     UPGRADE(
             "^feature level:",
             "Once you need no rollback, remove cluster.max-feature-level and restart the members one at a time."),
+    REGIONS(
+            "^the (copy from region|link to|cluster has links)",
+            "See `store region status`, and docs/operations/regions.md."),
     STORED_DATA(
             "would be refused now",
             "Correct the entry or add the consent before you publish or export it again."

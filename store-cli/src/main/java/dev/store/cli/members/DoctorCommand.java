@@ -7,6 +7,7 @@ import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
+import dev.store.cli.regions.RegionStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public final class DoctorCommand extends CallCommand {
                         .setReferences(true)
                         .build());
         new Checklist(probe, report).run();
+        RegionChecks.run(probe, () -> RegionStatus.query(client), report);
         if (bundle != null) {
             DiagnosticsBundle.write(bundle, probe, report);
             context.err().println("wrote diagnostics to " + Text.escapeControls(bundle.toString()));

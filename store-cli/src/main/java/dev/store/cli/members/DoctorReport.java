@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The findings of {@code store doctor}. A check is ok only if it has none, so a check that was not made needs one too. */
 final class DoctorReport {
@@ -83,9 +84,17 @@ final class DoctorReport {
         });
     }
 
+    /** A cluster without regions gets no line about them. */
+    private List<DoctorCheck> shown() {
+        return Stream.of(DoctorCheck.values())
+                .filter(check ->
+                        check != DoctorCheck.REGIONS || result(check) != Result.OK || evidence.containsKey(check))
+                .toList();
+    }
+
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        for (DoctorCheck check : DoctorCheck.values()) {
+        for (DoctorCheck check : shown()) {
             lines.add(check.label() + ": " + result(check).label());
             forEach(check, (finding, members) -> {
                 lines.add("  " + (members.isEmpty() ? "" : String.join(", ", members) + ": ") + finding.message);
@@ -99,7 +108,7 @@ final class DoctorReport {
     /** Writes the fields of the report, with each message passed through a filter. */
     Json write(Json json, UnaryOperator<String> filter) {
         json.field("passed", passed()).array("checks");
-        for (DoctorCheck check : DoctorCheck.values()) {
+        for (DoctorCheck check : shown()) {
             json.object()
                     .field("name", check.label())
                     .field("result", result(check).label())

@@ -5,6 +5,7 @@ import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.LogFigures;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
+import dev.store.api.v1.RegionStatusResponse;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
@@ -17,11 +18,14 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
+import dev.store.cli.regions.RegionStatus;
+import dev.store.cli.regions.RegionText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -126,11 +130,30 @@ public final class StatusCommand extends CallCommand {
         }
         Listing<Report> members = listing("members", COLUMNS);
         members.add(reports);
-        members.print("no members");
+        Optional<RegionStatusResponse> regions = regions(client, reports);
+        members.print(
+                "no members",
+                json -> regions.ifPresent(status ->
+                        RegionText.write(json.object("regions"), status).endObject()));
         if (context.terminal().out() && !json()) {
             printNotes(reports);
         }
+        if (regions.isPresent() && !json()) {
+            context.println("");
+            RegionStatus.print(this, regions.get());
+        }
         return hasLeader ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    private Optional<RegionStatusResponse> regions(BlockingClient client, List<Report> reports) {
+        try {
+            return reports.stream().anyMatch(report -> report.statusOrDefault().getUsesRegions())
+                    ? Optional.of(RegionStatus.query(client))
+                    : Optional.empty();
+        } catch (StoreException e) {
+            context.err().println("store: the status of regions is not shown: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Prints each note in full, with the members that report it. A terminal's width cuts the notes in the table short. */

@@ -1,5 +1,8 @@
 package dev.store.cli.services;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.text.ListText;
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ReadOptions;
@@ -8,6 +11,7 @@ import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
+import dev.store.api.v1.StatusRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
@@ -17,6 +21,7 @@ import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
+import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,9 +48,12 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store service policy payments",
             "  store service policy payments --balancing peak-ewma --eject-after 3",
+            "  store service policy payments --failover us,ap",
             "  store service policy payments --clear"
         })
 final class ServicePolicyCommand extends CallCommand {
+    private static final int FAILOVER_LEVEL = 14;
+
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name. The service need not have instances.")
     String service = "";
 
@@ -131,7 +139,41 @@ final class ServicePolicyCommand extends CallCommand {
     @Nullable
     Integer ejectMost;
 
-    @Option(names = "--clear", order = 11, description = "Reset the policy to the defaults.")
+    @Option(
+            names = "--failover",
+            paramLabel = "TARGETS",
+            order = 11,
+            description =
+                    "Where callers go when too few instances are healthy, in order: imported regions, or service:NAME"
+                            + " for a standby. Empty turns failover off.")
+    @Nullable
+    String failover;
+
+    @Option(
+            names = "--failover-below",
+            paramLabel = "N",
+            order = 12,
+            description = "Fail over when fewer instances than this are healthy. Default: 1.")
+    @Nullable
+    Integer failoverBelow;
+
+    @Option(
+            names = "--failover-return",
+            paramLabel = "TIME",
+            order = 13,
+            description = "How long the instances must be healthy again before callers return. Default: 30s.")
+    @Nullable
+    String failoverReturn;
+
+    @Option(
+            names = "--standby-for",
+            paramLabel = "SERVICES",
+            order = 14,
+            description = "The services that may use this one as their standby. Empty withdraws the consent.")
+    @Nullable
+    String standbyFor;
+
+    @Option(names = "--clear", order = 15, description = "Reset the policy to the defaults.")
     boolean clear;
 
     ServicePolicyCommand(Context context) {
@@ -168,6 +210,14 @@ final class ServicePolicyCommand extends CallCommand {
         on(changes, millis("--eject-for", ejectFor), (policy, value) -> policy.getOutliersBuilder()
                 .setEjectionMs(value));
         on(changes, ejectMost, (policy, value) -> policy.getOutliersBuilder().setMaxEjectedPercent(value));
+        on(changes, failover, (policy, list) -> policy.clearFailover().addAllFailover(ListText.texts(list)));
+        on(changes, failoverBelow, ServicePolicy.Builder::setFailoverMinHealthy);
+        // 0 would select the default.
+        on(
+                changes,
+                millis("--failover-return", failoverReturn),
+                (policy, value) -> policy.setFailoverReturnMs(Math.max(1, value)));
+        on(changes, standbyFor, (policy, list) -> policy.clearStandbyFor().addAllStandbyFor(ListText.texts(list)));
         return changes;
     }
 
@@ -232,8 +282,24 @@ final class ServicePolicyCommand extends CallCommand {
         if (policy != null) {
             request.setPolicy(policy);
         }
+        if (policy != null && policy.getFailoverCount() + policy.getStandbyForCount() > 0) {
+            requireFailover(client);
+        }
         SetPolicyResponse response = client.unary(Methods.setPolicy(), request.build());
+        response.getWarningsList()
+                .forEach(warning -> context.err().println("store: warning: " + Text.escapeControls(warning)));
         return printConfirmation(policy == null ? "cleared" : "set", response.getHeader());
+    }
+
+    /** An older member would store the fields, and ignore them. */
+    private static void requireFailover(BlockingClient client) {
+        int supported = client.unary(Methods.status(), StatusRequest.getDefaultInstance())
+                .getFeatureLevel()
+                .getSupported();
+        if (supported < FAILOVER_LEVEL) {
+            throw new StoreException(
+                    ErrorCode.UNIMPLEMENTED, "this member's version has no failover; upgrade the cluster first");
+        }
     }
 
     private int show(BlockingClient client) throws IOException {
@@ -275,6 +341,14 @@ final class ServicePolicyCommand extends CallCommand {
         settings.put("error_percent", orElse(outliers.getErrorPercent(), 50));
         settings.put("ejection_ms", orElse(outliers.getEjectionMs(), 10_000));
         settings.put("max_ejected_percent", orElse(outliers.getMaxEjectedPercent(), 50));
+        if (policy.getFailoverCount() > 0) {
+            settings.put("failover", String.join(",", policy.getFailoverList()));
+            settings.put("failover_min_healthy", orElse(policy.getFailoverMinHealthy(), 1));
+            settings.put("failover_return_ms", orElse(policy.getFailoverReturnMs(), 30_000));
+        }
+        if (policy.getStandbyForCount() > 0) {
+            settings.put("standby_for", String.join(",", policy.getStandbyForList()));
+        }
         return settings;
     }
 

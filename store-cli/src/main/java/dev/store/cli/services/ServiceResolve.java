@@ -1,5 +1,7 @@
 package dev.store.cli.services;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
@@ -54,7 +56,7 @@ final class ServiceResolve extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
-    @Option(names = "--every", order = 1, description = "Include instances of any status, and draining instances.")
+    @Option(names = "--every", order = 1, description = "Include local instances of any status, and draining ones.")
     boolean every;
 
     @Option(
@@ -102,6 +104,13 @@ final class ServiceResolve extends CallCommand {
     @Option(names = "--limit", paramLabel = "N", order = 10, description = "Maximum number of instances. Default: all.")
     int limit;
 
+    @Option(
+            names = "--from-region",
+            paramLabel = "REGION",
+            order = 11,
+            description = "List the instances that are imported from this region.")
+    String fromRegion = "";
+
     @Mixin
     final DiscoveryReadFlags read = new DiscoveryReadFlags();
 
@@ -122,10 +131,15 @@ final class ServiceResolve extends CallCommand {
                 .setCallerZone(callerZone)
                 .setCallerRegion(callerRegion)
                 .setLimit(limit)
+                .setFromRegion(fromRegion)
                 .setEvery(every);
         statuses.forEach(status -> request.addStatuses(ServiceText.status("--status", status)));
         read.options().ifPresent(request::setRead);
         ResolveResponse response = client.unary(Methods.resolve(), request.build());
+        if (!response.getFromRegion().equals(fromRegion)) {
+            throw new StoreException(
+                    ErrorCode.UNIMPLEMENTED, "this member's version has no regions; upgrade the cluster first");
+        }
         print(response);
         return response.getInstancesCount() > 0 ? ExitCode.OK : ExitCode.NO;
     }
@@ -136,6 +150,11 @@ final class ServiceResolve extends CallCommand {
                     .println("store: protected: too few instances of " + service
                             + " are healthy, so all instances are listed");
         }
+        if (response.hasFailover() && !json()) {
+            context.err()
+                    .println("store: " + service + " fails over to "
+                            + response.getFailover().getTarget());
+        }
         Listing<InstanceState> instances = listing("instances", COLUMNS);
         instances.add(response.getInstancesList());
         instances.print(
@@ -144,6 +163,7 @@ final class ServiceResolve extends CallCommand {
                         .field("service", service)
                         .field("known", response.getKnown())
                         .field("protected", response.getProtected())
+                        .field("failover", response.getFailover().getTarget())
                         .field("local", response.getLocal())
                         .field("more", response.getMore())
                         .field("last_change_revision", response.getLastChangeRevision()));

@@ -222,7 +222,7 @@ class LocalClusterTest {
         assertThat(cluster(script("exit 1"), "start", "--secure", option + "/missing")
                         .err())
                 .contains("an existing directory");
-        new ClusterLayout(directory, 1, 17_400, true, null).write();
+        new ClusterLayout(directory, 1, 17_400, true, null, "").write();
         assertThat(cluster(script("exit 1"), "start", "--secure", option).err())
                 .contains("created without these proxy certificates");
     }

@@ -68,8 +68,11 @@ public final class FeatureLevel {
      */
     public static final int PLANS = 13;
 
+    /** Links to other regions, their copies, and failover. Older members would take a copy for a local service, and let it be written. */
+    public static final int REGIONS = 14;
+
     /** The highest level that this version supports. */
-    public static final int NEWEST = PLANS;
+    public static final int NEWEST = REGIONS;
 
     private FeatureLevel() {}
 

@@ -55,6 +55,10 @@ public enum RecordKind {
     ZNODE_MULTI('M'),
     /** An empty record that is written to create a first revision, for clients that treat revision 0 as none. */
     ORIGIN('e'),
+    /** What a namespace copies from another region, from feature level 14: region. */
+    REGION_IMPORT('I'),
+    /** The progress of one part of an import, from feature level 14: region, part. */
+    REGION_SYNC('P'),
     /** A user: name. This and all following kinds exist only in the namespace {@code default}. */
     USER('u'),
     /** A role: name. */
@@ -68,7 +72,11 @@ public enum RecordKind {
     /** The quota of a namespace: name of the namespace. */
     QUOTA('q'),
     /** The encrypted data keys of secret entries, from feature level 9: no parts. */
-    KEYRING('z');
+    KEYRING('z'),
+    /** The link to another region, from feature level 14: region. */
+    REGION_LINK('L'),
+    /** The evacuation of this region, from feature level 14: no parts. */
+    EVACUATION('E');
 
     private static final RecordKind[] KINDS = values();
 

@@ -14,6 +14,7 @@ import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.OverrideRecord;
 import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.core.records.Instances;
+import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.discovery.request.InstanceKey;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +34,9 @@ record ServiceExport(NamespaceExport export, Predicate<String> services) {
             while (rows.next()) {
                 Instance instance =
                         InstanceRecord.parseFrom(rows.keyRecord().value()).getInstance();
-                if (instance.getTtlMs() == 0 && services.test(instance.getService())) {
+                boolean copy = RegionNames.isCopy(
+                        InstanceKey.of(ScopedKey.key(rows.scopedKey())).service());
+                if (!copy && instance.getTtlMs() == 0 && services.test(instance.getService())) {
                     state(rows.keyRecord()).writeDelimitedTo(out);
                     nodes.add(InstanceKey.of(Instances.nodeRef(Instances.host(instance))));
                 }

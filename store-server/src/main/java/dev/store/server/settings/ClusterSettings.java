@@ -7,6 +7,7 @@ import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsSection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +25,24 @@ import java.util.function.Function;
  * @param join whether to wait to be added to an existing cluster
  * @param founding when a node with an empty data directory may found a cluster
  * @param maxFeatureLevel the highest feature level that this member agrees to
+ * @param region the name by which linked clusters know this one
+ * @param linkCredentials the directory with the credentials of links to other regions
  */
 public record ClusterSettings(
-        String name, UUID id, List<InitialMember> members, boolean join, FoundingPolicy founding, int maxFeatureLevel) {
+        String name,
+        UUID id,
+        List<InitialMember> members,
+        boolean join,
+        FoundingPolicy founding,
+        int maxFeatureLevel,
+        Optional<String> region,
+        Optional<Path> linkCredentials) {
+
+    /** A region is also a Consul datacenter, so it has the same form. */
+    public static final String REGION_PATTERN = "[a-z0-9_-]{1,63}";
+
+    public static final String REGION_RANGE = "1 to 63 characters of a-z, 0-9, '-' and '_'";
+
     static final SettingsSection SECTION = new SettingsSection("cluster");
     private static final Setting<String> NAME = SECTION.setting(
             "name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
@@ -72,6 +88,19 @@ public record ClusterSettings(
             "Holds the cluster at this feature level, so that an upgrade can be rolled back. Version 0.2.0 has level 6."
                     + " Use the same value on all members. Empty: the level rises when the last member is upgraded.");
 
+    static final Setting<Optional<String>> REGION = SECTION.setting(
+            "region",
+            SettingType.optional(SettingType.text(REGION_PATTERN, REGION_RANGE)),
+            "",
+            "Name of this cluster in links with other regions, and its datacenter in Consul's API and in DNS. Use the"
+                    + " same value on all members. Empty: the cluster has no links.");
+    private static final Setting<Optional<Path>> LINK_CREDENTIALS = SECTION.setting(
+            "link-credentials",
+            SettingType.optional(SettingType.DIRECTORY),
+            "",
+            "Directory with one subdirectory for each credential of a link to another region. A subdirectory has"
+                    + " ca.pem, and either token or cert.pem and key.pem. The files are reloaded when they change.");
+
     private static final int MAX_WITNESSES = 64;
     private static final int MAX_MEMBERS = 31;
 
@@ -84,6 +113,17 @@ public record ClusterSettings(
         this(name, id, members, join, FoundingPolicy.DEFAULT, FeatureLevel.NEWEST);
     }
 
+    /** A cluster without a region. */
+    public ClusterSettings(
+            String name,
+            UUID id,
+            List<InitialMember> members,
+            boolean join,
+            FoundingPolicy founding,
+            int maxFeatureLevel) {
+        this(name, id, members, join, founding, maxFeatureLevel, Optional.empty(), Optional.empty());
+    }
+
     ClusterSettings(SettingValues values) {
         this(
                 values.get(NAME),
@@ -93,7 +133,9 @@ public record ClusterSettings(
                 new FoundingPolicy(
                         FoundingPolicy.Mode.valueOf(values.get(FOUNDING).toUpperCase(Locale.ROOT)),
                         values.get(WITNESSES).stream().map(Endpoint::toString).toList()),
-                values.get(MAX_FEATURE_LEVEL).orElse(FeatureLevel.NEWEST));
+                values.get(MAX_FEATURE_LEVEL).orElse(FeatureLevel.NEWEST),
+                values.get(REGION),
+                values.get(LINK_CREDENTIALS));
         int witnesses = founding.witnesses().size();
         values.check(witnesses <= MAX_WITNESSES, WITNESSES, witnesses, "at most " + MAX_WITNESSES);
         values.check(members.size() <= MAX_MEMBERS, MEMBERS, members.size(), "at most " + MAX_MEMBERS);

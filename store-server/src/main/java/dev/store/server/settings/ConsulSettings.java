@@ -15,14 +15,17 @@ public record ConsulSettings(Optional<String> datacenter) {
     static final SettingsSection SECTION = new SettingsSection("consul");
     private static final Setting<Optional<String>> DATACENTER = SECTION.setting(
             "datacenter",
-            SettingType.optional(SettingType.text("[a-z0-9_-]{1,63}", "1 to 63 characters of a-z, 0-9, '-' and '_'")),
+            SettingType.optional(SettingType.text(ClusterSettings.REGION_PATTERN, ClusterSettings.REGION_RANGE)),
             "",
             "Datacenter name in Consul's HTTP API. Use the same value on all members. If it is set,"
-                    + " requests for another datacenter are rejected. Otherwise the name is dc1, and every name"
-                    + " means this cluster.");
+                    + " requests for another datacenter are rejected. Default: cluster.region. Without either, the name is dc1,"
+                    + " and every name means this cluster.");
 
     ConsulSettings(SettingValues values) {
-        this(values.get(DATACENTER));
+        this(values.get(DATACENTER).or(() -> values.get(ClusterSettings.REGION)));
+        String region = values.get(ClusterSettings.REGION).orElse(datacenterName());
+        values.check(
+                region.equals(datacenterName()), DATACENTER, datacenterName(), "the same as cluster.region: " + region);
     }
 
     /** The name that responses show. */

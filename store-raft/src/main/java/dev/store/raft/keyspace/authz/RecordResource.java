@@ -44,7 +44,8 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
             case ZNODE, ZNODE_CHILDREN -> named(AccessKind.ACCESS_KIND_KEYS, prefix, false);
             case ZNODE_SESSION, ZNODE_MULTI -> new RecordResource(AccessKind.ACCESS_KIND_KEYS, NameRange.ALL, false);
             case ORIGIN, VERSION_FLOORS -> null;
-            case KEYRING -> new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
+            case KEYRING, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION ->
+                new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
             // A request changes no entry. The records that its approval writes are checked like any others.
             case CHANGE_REQUEST, CHANGE_CONTENT -> null;
             case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA ->

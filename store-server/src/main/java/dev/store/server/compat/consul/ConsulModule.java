@@ -16,6 +16,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -23,7 +24,10 @@ import java.util.function.Function;
 public final class ConsulModule implements ServerModule {
     private final ServiceDirectory services;
 
-    public ConsulModule(ServiceDirectory services) {
+    private final RegionView regions;
+
+    public ConsulModule(ServiceDirectory services, RegionView regions) {
+        this.regions = regions;
         this.services = services;
     }
 
@@ -45,7 +49,7 @@ public final class ConsulModule implements ServerModule {
                         "/v1/",
                         ConsulKeys.INTERFACE,
                         new ConsulService(
-                                new ConsulBackend(store, context, services),
+                                new ConsulBackend(store, context, services, regions),
                                 lockState,
                                 monitor,
                                 routes(monitor::examine))));

@@ -19,6 +19,7 @@ import dev.store.server.core.admission.WorkClass;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The routes that describe the cluster and the emulated agent: status, members, datacenters, Raft configuration and
@@ -39,8 +40,9 @@ final class StatusRoutes {
                 .as(WorkClass.ADMINISTRATION)
                 .getPublic("agent/self", StatusRoutes::self)
                 .get("agent/members", request -> members(request).thenApply(members -> list(request, members)))
-                .getPublic("catalog/datacenters", request -> ConsulResponse.json(
-                                ConsulJson.array(List.of(request.datacenter())))
+                .getPublic("catalog/datacenters", request -> ConsulResponse.json(ConsulJson.array(Stream.concat(
+                                        Stream.of(request.datacenter()), request.backend().linkedRegions().stream())
+                                .toList()))
                         .completed())
                 .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
                 .put("event/fire/", request -> {

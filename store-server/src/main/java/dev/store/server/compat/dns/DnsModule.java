@@ -6,6 +6,7 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class DnsModule implements ServerModule {
     private static final Logger LOG = LoggerFactory.getLogger(DnsModule.class);
 
     private final ServiceDirectory services;
+    private final RegionView regions;
     private final DnsMetrics metrics = new DnsMetrics();
     private final HostLookups hosts = new HostLookups(InetAddress::getAllByName);
 
@@ -36,7 +38,8 @@ public final class DnsModule implements ServerModule {
 
     private volatile @Nullable DnsPort port;
 
-    public DnsModule(ServiceDirectory services) {
+    public DnsModule(ServiceDirectory services, RegionView regions) {
+        this.regions = regions;
         this.services = services;
     }
 
@@ -47,7 +50,11 @@ public final class DnsModule implements ServerModule {
             return;
         }
         DnsNameLookup names = new DnsNameLookup(
-                services, () -> DnsMembers.asService(context.replica().info().members()), thread, System::nanoTime);
+                services,
+                regions,
+                () -> DnsMembers.asService(context.replica().info().members()),
+                thread,
+                System::nanoTime);
         context.threads().every(Duration.ofSeconds(10), "dns indexes", names::dropOutdated);
         DnsZone zone = new DnsZone(
                 names, hosts, context.authorizer(), () -> context.records().reached() >= 0, settings.ttl());

@@ -5,6 +5,7 @@ import dev.store.api.v1.InstanceState;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,8 @@ final class DnsNameLookup {
     private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ServiceDirectory services;
+    private final ServiceDirectory called;
+    private final RegionView regions;
     private final Supplier<ResolvedService> members;
     private final Executor indexer;
     private final LongSupplier nanos;
@@ -36,20 +39,54 @@ final class DnsNameLookup {
      *
      * @param indexer builds indexes; queries wait for it, so it must have no slow work
      */
-    DnsNameLookup(ServiceDirectory services, Supplier<ResolvedService> members, Executor indexer, LongSupplier nanos) {
+    DnsNameLookup(
+            ServiceDirectory services,
+            RegionView regions,
+            Supplier<ResolvedService> members,
+            Executor indexer,
+            LongSupplier nanos) {
+        this.called = services.forCallers();
+        this.regions = regions;
         this.services = services;
         this.members = members;
         this.indexer = indexer;
         this.nanos = nanos;
     }
 
+    /** Whether a query names another region. A cluster without a region takes every datacenter for its own. */
+    boolean isRemote(QueryName query) {
+        return !regions.own().isEmpty()
+                && !query.datacenter().isEmpty()
+                && !query.datacenter().equals(regions.own());
+    }
+
+    /** The region that a query is about; empty if this cluster has none. */
+    String region(QueryName query) {
+        return isRemote(query) ? query.datacenter() : regions.own();
+    }
+
+    String ownRegion() {
+        return regions.own();
+    }
+
+    /** Fails if a query is about another region, of which this cluster does not know the service. */
+    void requireKnown(QueryName query, String service) {
+        if (isRemote(query)) {
+            regions.requireCopy(query.namespace(), query.datacenter(), service);
+        }
+    }
+
     /** The services that have this name in some letter case. */
-    List<ResolvedService> services(String namespace, String name) {
-        List<ResolvedService> found = services.spellings(namespace, name).stream()
-                .map(spelling -> services.service(namespace, spelling))
+    List<ResolvedService> services(QueryName query, String name) {
+        String namespace = query.namespace();
+        boolean remote = isRemote(query);
+        ServiceDirectory directory = remote ? services.ofRegion(query.datacenter()) : called;
+        List<ResolvedService> found = directory.spellings(namespace, name).stream()
+                .map(spelling -> directory.service(namespace, spelling))
                 .filter(Objects::nonNull)
                 .toList();
-        boolean servers = name.equalsIgnoreCase(SERVERS)
+        boolean servers = !remote
+                && name.equalsIgnoreCase(SERVERS)
                 && namespace.equals(QueryName.DEFAULT)
                 && found.stream().allMatch(service -> service.instances().isEmpty());
         return servers ? List.of(members.get()) : found;

@@ -2,6 +2,8 @@ package dev.store.server.compat.dns;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameRange;
 import dev.store.server.core.auth.Authorizer;
@@ -117,12 +119,17 @@ final class DnsZone {
                     && queryName.isConsul()
                     && queryName.namespace().equals(QueryName.DEFAULT)
                     && permissions.allows(NameRange.ALL);
-            List<Name> targets = new HostRecords(query, queryName, ttl, nodeNames).add(result.instances());
+            List<Name> targets = new HostRecords(
+                            query, queryName, queryName.origin(names.region(queryName)), ttl, nodeNames)
+                    .add(result.instances());
             return follow(query, targets).thenApply(done -> result.exists());
         });
     }
 
     private CompletableFuture<Boolean> node(DnsQuery query, QueryName queryName) {
+        if (names.isRemote(queryName)) {
+            throw new StoreException(ErrorCode.REGION_NOT_FOUND, "the nodes of other regions are not copied");
+        }
         String name = String.join(".", queryName.leadingLabels());
         return new DnsPermissions(authorizer, query.caller(), queryName.namespace())
                 .require(NameRange.ALL)
@@ -182,7 +189,8 @@ final class DnsZone {
                 .thenCompose(allowed -> names.index(QueryName.DEFAULT))
                 .thenApply(index -> {
                     String labels = index.labelsOf(address);
-                    Name target = labels == null ? null : DnsHost.name(labels, QueryName.CONSUL_ORIGIN);
+                    Name target =
+                            labels == null ? null : DnsHost.name(labels, QueryName.consulOrigin(names.ownRegion()));
                     if (target == null) {
                         return reply.code(Rcode.REFUSED);
                     }

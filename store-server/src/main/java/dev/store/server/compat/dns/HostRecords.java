@@ -29,6 +29,7 @@ final class HostRecords {
 
     private final DnsQuery query;
     private final QueryName queryName;
+    private final Name origin;
     private final long ttl;
     private final boolean nodeNames;
     private final Set<Record> added = new HashSet<>();
@@ -42,7 +43,8 @@ final class HostRecords {
      *
      * @param nodeNames whether an SRV record may point to the name of a node
      */
-    HostRecords(DnsQuery query, QueryName queryName, long ttl, boolean nodeNames) {
+    HostRecords(DnsQuery query, QueryName queryName, Name origin, long ttl, boolean nodeNames) {
+        this.origin = origin;
         this.query = query;
         this.queryName = queryName;
         this.ttl = ttl;
@@ -109,10 +111,10 @@ final class HostRecords {
         if (port == null && !ConsulFields.isFromConsul(state)) {
             return true;
         }
-        Name node = nodeNames && ofNode && host.isAddress()
-                ? DnsHost.name(Instances.host(state.getInstance()) + ".node", queryName.origin())
+        Name node = nodeNames && ofNode && host.isAddress() && !Instances.isCopy(state)
+                ? DnsHost.name(Instances.host(state.getInstance()) + ".node", origin)
                 : null;
-        Name target = node == null ? host.name(queryName.origin()) : node;
+        Name target = node == null ? host.name(origin) : node;
         int number = port == null ? 0 : port.getNumber();
         // As in Consul, ids that share a node, an address and a port count once.
         if (!endpoints.add(List.of(Instances.host(state.getInstance()), target, number))) {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -11,14 +12,20 @@ import org.xbill.DNS.Name;
 /**
  * A parsed query name below one of Store's domains. The syntax is that of Consul's DNS, where a namespace and a
  * datacenter may follow the label that gives the kind of lookup, such as {@code service}:
- * {@code web.service.NAMESPACE.ns.dc1.store}. There is only one datacenter, so its name is ignored.
+ * {@code web.service.NAMESPACE.ns.dc1.store}. A datacenter is a region.
  *
  * @param domain the domain as spelled in the query, which is also used for names in the response
  * @param namespace the namespace to search
+ * @param datacenter in lower case; empty if the name has none
  * @param leadingLabels the labels before the kind label
  * @param port the name or protocol of the requested port; empty means the first port
  */
-record QueryName(Kind kind, Name domain, String namespace, List<String> leadingLabels, String port) {
+record QueryName(Kind kind, Name domain, String namespace, String datacenter, List<String> leadingLabels, String port) {
+
+    private QueryName(Kind kind, Name domain, String namespace, List<String> leadingLabels, String port) {
+        this(kind, domain, namespace, "", leadingLabels, port);
+    }
+
     enum Kind {
         /** The domain itself. */
         DOMAIN,
@@ -38,8 +45,7 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
     static final String DEFAULT = "default";
     static final String NAME_SERVER = "ns";
 
-    /** Consul includes the datacenter in the names that it generates. */
-    static final Name CONSUL_ORIGIN = Name.fromConstantString("dc1.consul.");
+    private static final Name CONSUL = Name.fromConstantString("consul.");
 
     private static final Set<String> DOMAINS = Set.of("store", "consul");
     private static final String TCP = "_tcp";
@@ -62,7 +68,7 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
             Kind kind = kind(labels.get(i));
             String namespace = kind == Kind.NONEXISTENT ? null : namespace(labels.subList(i + 1, last));
             if (namespace != null) {
-                return of(kind, domain, namespace, labels.subList(0, i));
+                return of(kind, domain, namespace, labels.subList(0, i)).in(labels.subList(i + 1, last));
             }
         }
         // Consul allows the kind label to be omitted in this form.
@@ -70,7 +76,16 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
         String namespace = pair ? namespace(labels.subList(2, last)) : null;
         return namespace == null
                 ? new QueryName(withoutKindLabel(labels), domain, DEFAULT, labels, "")
-                : of(Kind.SERVICE, domain, namespace, labels.subList(0, 2));
+                : of(Kind.SERVICE, domain, namespace, labels.subList(0, 2)).in(labels.subList(2, last));
+    }
+
+    /** Adds the datacenter in the labels after the kind label. */
+    private QueryName in(List<String> after) {
+        int first = after.size() >= 2 && after.get(1).equalsIgnoreCase("ns") ? 2 : 0;
+        return after.size() == first
+                ? this
+                : new QueryName(
+                        kind, domain, namespace, after.get(first).toLowerCase(Locale.ROOT), leadingLabels, port);
     }
 
     /** Resolvers that minimize queries (RFC 9156) ask for each suffix of a name, and may give up at the first NXDOMAIN. */
@@ -87,12 +102,17 @@ record QueryName(Kind kind, Name domain, String namespace, List<String> leadingL
     }
 
     boolean isConsul() {
-        return CONSUL_ORIGIN.subdomain(domain);
+        return CONSUL.equals(domain);
     }
 
     /** The parent name of the targets of SRV records. */
-    Name origin() {
-        return isConsul() ? CONSUL_ORIGIN : domain;
+    Name origin(String region) {
+        return isConsul() ? consulOrigin(region) : domain;
+    }
+
+    /** Consul includes the datacenter in the names that it generates. */
+    static Name consulOrigin(String region) {
+        return Objects.requireNonNull(DnsHost.name(region.isEmpty() ? "dc1" : region, CONSUL));
     }
 
     private static QueryName of(Kind kind, Name domain, String namespace, List<String> leadingLabels) {

@@ -71,6 +71,9 @@ final class ServiceLookup {
 
     private CompletableFuture<Result> authorizedResult(List<Match> matches, String checked) {
         return permissions.require(NameRange.of(checked)).thenCompose(allowed -> {
+            if (matches.isEmpty()) {
+                names.requireKnown(queryName, checked.toLowerCase(Locale.ROOT));
+            }
             Predicate<String> filter = permissions.filter();
             List<InstanceState> instances = instances(matches, name -> name.equals(checked) || filter.test(name));
             return instances.isEmpty()
@@ -103,7 +106,7 @@ final class ServiceLookup {
     private List<Match> matches(List<String> words) {
         List<Match> matches = new ArrayList<>(1);
         for (Split split : splits(words)) {
-            for (ResolvedService service : names.services(queryName.namespace(), split.service)) {
+            for (ResolvedService service : names.services(queryName, split.service)) {
                 if (service.instances().stream().anyMatch(state -> hasTag(state.getInstance(), split.tag))) {
                     matches.add(new Match(split, service));
                 }
@@ -192,7 +195,7 @@ final class ServiceLookup {
     }
 
     private Stream<InstanceState> readableInstances(String service) {
-        return names.services(queryName.namespace(), service).stream()
+        return names.services(queryName, service).stream()
                 .filter(found -> isReadable(found.name()))
                 .flatMap(ServiceLookup::serving);
     }

@@ -34,10 +34,12 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
         return state.getInstance();
     }
 
-    /** The id within the application. Other interfaces allow the same id on several nodes, so their ids include the node. */
+    /** The id within the application. Other interfaces and other regions allow the same id again, so their ids include the node. */
     String id() {
         Instance instance = instance();
-        return EurekaFields.isEureka(instance) ? instance.getId() : instance.getNode() + ":" + instance.getId();
+        return EurekaFields.isEureka(instance) && !Instances.isCopy(state)
+                ? instance.getId()
+                : instance.getNode() + ":" + instance.getId();
     }
 
     InstanceRef ref() {
@@ -86,7 +88,7 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
     ObjectNode json(String action) {
         Instance instance = instance();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        String missingId = EurekaFields.get(instance, EurekaFields.INSTANCE_ID);
+        String missingId = Instances.isCopy(state) ? null : EurekaFields.get(instance, EurekaFields.INSTANCE_ID);
         if (!EurekaFields.ABSENT.equals(missingId)) {
             json.put("instanceId", missingId == null ? id() : "");
         }

@@ -15,7 +15,7 @@ public final class EurekaModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        Applications applications = new Applications(services);
+        Applications applications = new Applications(services.forCallers());
         RecentChanges changes =
                 new RecentChanges(applications, context.threads().background(), System::nanoTime);
         services.addListener(changes);
@@ -23,6 +23,12 @@ public final class EurekaModule implements ServerModule {
                 .add((routes, store) -> routes.addBelow(
                         EurekaService.PATH,
                         "eureka",
-                        new EurekaService(store, applications, changes, context.authorizer(), context.records())));
+                        new EurekaService(
+                                store,
+                                applications,
+                                new Applications(services),
+                                changes,
+                                context.authorizer(),
+                                context.records())));
     }
 }

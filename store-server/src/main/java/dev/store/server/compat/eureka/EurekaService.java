@@ -58,7 +58,12 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
 
     private final AdapterCalls store;
     private final Authorizer authorizer;
+    /** As callers get them, with failover. */
     private final Applications applications;
+
+    /** Those that writes can name. */
+    private final Applications local;
+
     private final EurekaWrites writes;
     private final ApplicationListCache allApplications;
     private final ApplicationListCache delta;
@@ -66,13 +71,15 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
     EurekaService(
             AdapterCalls store,
             Applications applications,
+            Applications local,
             RecentChanges changes,
             Authorizer authorizer,
             Records records) {
         this.authorizer = authorizer;
         this.store = store;
         this.applications = applications;
-        this.writes = new EurekaWrites(applications, records, System::currentTimeMillis);
+        this.local = local;
+        this.writes = new EurekaWrites(local, records, System::currentTimeMillis);
         this.allApplications = new ApplicationListCache(
                 changes::registryVersion, selected -> applications.list(instance -> true, 1, selected));
         this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
@@ -165,7 +172,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                 .thenApplyAsync(
                         caller -> {
                             List<ResolvedService> found =
-                                    permitted(context, caller, route.name(), RequiredPermission::read);
+                                    permitted(context, caller, applications.of(route.name()), RequiredPermission::read);
                             if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
                                 EurekaInstance instance = Applications.find(found, route.id());
                                 if (instance == null) {
@@ -194,9 +201,9 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
 
     /** The services of an application, without those that differ in letter case and belong to another tenant. */
     private List<ResolvedService> permitted(
-            ServiceRequestContext context, Caller caller, String application, Permission permission) {
+            ServiceRequestContext context, Caller caller, List<ResolvedService> services, Permission permission) {
         ReadFilter filter = authorizer.filter(caller, context.method() + " " + context.path());
-        return applications.of(application).stream()
+        return services.stream()
                 .filter(service -> filter.allows(permission.of(
                         AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameRange.of(service.name()))))
                 .toList();
@@ -221,7 +228,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                     route.id(),
                     context.queryParams(),
                     "true".equals(context.request().headers().get(REPLICATION_HEADER)),
-                    () -> permitted(context, caller, route.name(), RequiredPermission::any));
+                    () -> permitted(context, caller, local.of(route.name()), RequiredPermission::any));
             return switch (route.operation()) {
                 case REGISTER ->
                     writes.register(write, parseRegistration(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));

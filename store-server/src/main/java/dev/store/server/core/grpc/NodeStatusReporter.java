@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -35,6 +36,7 @@ public final class NodeStatusReporter {
             caller -> CompletableFuture.completedFuture(ReferenceReport.getDefaultInstance());
     private volatile Predicate<Caller> showsAllDataProblems = caller -> false;
     private volatile Map<String, String> settings = Map.of();
+    private volatile BooleanSupplier usesRegions = () -> false;
 
     /**
      * Creates the reporter.
@@ -78,6 +80,7 @@ public final class NodeStatusReporter {
                 .addAllProblems(problems.get())
                 .addAllMemory(memory.toProto())
                 .setTls(encryption)
+                .setUsesRegions(usesRegions.getAsBoolean())
                 .build();
     }
 
@@ -107,6 +110,10 @@ public final class NodeStatusReporter {
 
     public CompletableFuture<ReferenceReport> references(Caller caller) {
         return references.apply(caller);
+    }
+
+    public void reportRegions(BooleanSupplier used) {
+        usesRegions = used;
     }
 
     /** Sets the settings that diagnostics show. They must have no credentials. */

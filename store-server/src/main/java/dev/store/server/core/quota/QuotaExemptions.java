@@ -42,6 +42,7 @@ final class QuotaExemptions {
         return put.getKeepValue()
                 || switch (kind(put)) {
                     case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA, ORIGIN, KEYRING -> true;
+                    case REGION_LINK, REGION_IMPORT, EVACUATION -> true;
                     default -> false;
                 };
     }

@@ -5,6 +5,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Constants and helper methods for service instances, shared by the service registry and several protocol adapters. */
@@ -20,6 +21,9 @@ public final class Instances {
 
     /** Adapter field: Consul's weight for the status warning, if it is not 1. */
     public static final String CONSUL_WARNING_WEIGHT = "consul.warningWeight";
+
+    /** The interface that is recorded for a copy of another region's data, and for the instances of a standby. */
+    public static final String COPIED = "link";
 
     /** The default weight of an instance, which corresponds to Consul's weight 1. */
     public static final int DEFAULT_WEIGHT = 100;
@@ -53,6 +57,19 @@ public final class Instances {
                 .setNode(instance.getNode())
                 .setId(instance.getId())
                 .build();
+    }
+
+    /** Whether an instance belongs to another region or to a standby service. Its node begins with that name and a slash. */
+    public static boolean isCopy(InstanceState state) {
+        return state.getFromInterface().equals(COPIED);
+    }
+
+    /** The region that an instance was copied from; empty if it runs in this one. */
+    public static Optional<String> sourceRegion(InstanceState state) {
+        String node = state.getInstance().getNode();
+        return isCopy(state)
+                ? Optional.of(node.substring(0, node.indexOf('/'))).filter(source -> !source.contains(":"))
+                : Optional.empty();
     }
 
     public static boolean isNode(Instance instance) {

@@ -2,6 +2,7 @@ package dev.store.server.core.records;
 
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ServiceFailover;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.server.core.collections.LazyLists;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param instances all instances, ordered by node and id
  * @param serving the instances of any version that receive traffic: those that are neither draining nor unhealthy,
  *     unless the service is protected
+ * @param failover where its callers are sent; the default instance while they stay with the local instances
  */
 public record ResolvedService(
         String name,
@@ -28,7 +30,33 @@ public record ResolvedService(
         int protectPercent,
         boolean isProtected,
         List<InstanceState> instances,
-        List<InstanceState> serving) {
+        List<InstanceState> serving,
+        ServiceFailover failover) {
+
+    /** A service that does not fail over. */
+    public ResolvedService(
+            String name,
+            long revision,
+            ServicePolicy policy,
+            int protectPercent,
+            boolean isProtected,
+            List<InstanceState> instances,
+            List<InstanceState> serving) {
+        this(
+                name,
+                revision,
+                policy,
+                protectPercent,
+                isProtected,
+                instances,
+                serving,
+                ServiceFailover.getDefaultInstance());
+    }
+
+    public boolean failsOver() {
+        return !failover.getTarget().isEmpty();
+    }
+
     /**
      * The instances for a client that requests no version: all serving instances, or those of the policy's default
      * version.

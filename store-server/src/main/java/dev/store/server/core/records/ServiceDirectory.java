@@ -89,6 +89,21 @@ public interface ServiceDirectory {
         return names(namespace).stream().filter(service::equalsIgnoreCase).toList();
     }
 
+    /** The same services as their callers get them: with the instances of the target while a service fails over. */
+    default ServiceDirectory forCallers() {
+        return this;
+    }
+
+    /** The services that are copied from another region. They have no node records, and are in no index. */
+    default ServiceDirectory ofRegion(String region) {
+        throw new UnsupportedOperationException("no regions");
+    }
+
+    /** The names of the services whose policy has failover targets. The set may change during iteration. */
+    default Set<String> withFailover(String namespace) {
+        return Set.of();
+    }
+
     /** Searches without an index; the registry overrides the methods that use this. */
     private List<ResolvedInstance> scan(String namespace, Predicate<Instance> wanted) {
         return names(namespace).stream()
@@ -108,7 +123,8 @@ public interface ServiceDirectory {
      */
     interface ChangeListener {
         /**
-         * These services have changed or were deleted. If the set contains {@link Instances#NODES}, a node has changed.
+         * These services have changed or were deleted. If the set contains {@link Instances#NODES}, a node has changed. A copy
+         * from another region is named SERVICE/REGION.
          */
         void changed(String namespace, Set<String> services);
 

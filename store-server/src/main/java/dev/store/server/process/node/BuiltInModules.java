@@ -14,6 +14,10 @@ import dev.store.server.core.gateway.GatewayParser;
 import dev.store.server.core.gateway.GatewayPublication;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.CopyProgress;
+import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.subscription.SubscribedClients;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyPublication;
@@ -29,6 +33,7 @@ import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.locks.LockModule;
 import dev.store.server.service.maintenance.MaintenanceModule;
 import dev.store.server.service.quota.QuotaModule;
+import dev.store.server.service.regions.RegionsModule;
 import dev.store.server.service.subscription.SubscriptionModule;
 import dev.store.server.service.subscription.Topics;
 import dev.store.server.service.traffic.GatewayModule;
@@ -38,6 +43,7 @@ import dev.store.server.settings.AdapterSettings;
 import dev.store.server.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Creates the modules of a node. The classes of a disabled adapter are never loaded. */
 public final class BuiltInModules {
@@ -47,16 +53,21 @@ public final class BuiltInModules {
         AdapterSettings adapters = settings.adapters();
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
-        DiscoveryModule services = new DiscoveryModule();
+        RegionView regions = new RegionView(settings.cluster().region().orElse(""));
+        CopyProgress progress = new CopyProgress(regions, System::nanoTime, System::currentTimeMillis);
+        DiscoveryModule services = new DiscoveryModule(regions, progress);
+        ServiceDirectory called = services.known().forCallers();
         GatewayParser gateway = new GatewayParser(ConfigModule.trees());
         GatewayView gateways = new GatewayView(gateway);
         GatewayCertificates certificates = new GatewayCertificates();
-        ConfigModule config = new ConfigModule(List.of(
-                new PolicyPublication(
-                        traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
-                new GatewayPublication(gateway, gateways, certificates, policies, services.known())));
+        ConfigModule config = new ConfigModule(
+                List.of(
+                        new PolicyPublication(
+                                traffic, policies, services.known(), gateways::claimHeaders, certificates::aliases),
+                        new GatewayPublication(gateway, gateways, certificates, policies, services.known())),
+                regions);
         SubscribedClients subscribers = new SubscribedClients();
-        TrafficModule routing = new TrafficModule(traffic, policies, services.known(), subscribers);
+        TrafficModule routing = new TrafficModule(traffic, policies, called, subscribers);
         ImportModule imports = new ImportModule();
         BackupModule backup = new BackupModule();
         List<ServerModule> modules = new ArrayList<>(List.of(
@@ -67,7 +78,16 @@ public final class BuiltInModules {
                 routing,
                 new SubscriptionModule(
                         () -> new Topics(services.topic(), routing.topic(), config.topic()), subscribers),
-                new GatewayModule(gateway, gateways, policies, services.known()),
+                new GatewayModule(gateway, gateways, policies, called),
+                new RegionsModule(
+                        regions,
+                        progress,
+                        services.known(),
+                        () -> Map.of(
+                                ImportId.Part.SERVICES,
+                                services.copies(),
+                                ImportId.Part.CONFIGURATION,
+                                config.copies())),
                 new LockModule(),
                 new AccessModule(),
                 new AuditModule(),
@@ -83,12 +103,11 @@ public final class BuiltInModules {
             ServerModule module =
                     switch (adapter) {
                         case ETCD -> new EtcdModule();
-                        case CONSUL -> new ConsulModule(services.known());
+                        case CONSUL -> new ConsulModule(services.known(), regions);
                         case EUREKA -> new EurekaModule(services.known());
                         case SPRING -> new SpringModule();
-                        case DNS -> new DnsModule(services.known());
-                        case XDS ->
-                            new XdsModule(services.known(), policies, gateways, certificates, threads.watches());
+                        case DNS -> new DnsModule(services.known(), regions);
+                        case XDS -> new XdsModule(called, policies, gateways, certificates, threads.watches());
                         case JSON -> new ConsoleModule();
                         case ZOOKEEPER ->
                             new ZooKeeperModule(

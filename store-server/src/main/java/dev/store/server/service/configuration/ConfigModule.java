@@ -15,12 +15,15 @@ import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.plan.PlanService;
 import dev.store.server.service.configuration.publish.AutoAbort;
 import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.publish.CopiedGroups;
 import dev.store.server.service.configuration.publish.DraftFormats;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
 import dev.store.server.service.configuration.publish.PublishValidator;
@@ -28,6 +31,7 @@ import dev.store.server.service.configuration.publish.ReferenceAudit;
 import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.reference.References;
+import dev.store.server.service.configuration.regions.CopiedConfiguration;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.retention.RetentionJob;
@@ -63,6 +67,8 @@ public final class ConfigModule implements ServerModule {
     private final KeyringView keyring = new KeyringView();
     private final OpenRequests openRequests = new OpenRequests();
     private final List<ContentRule> rules;
+    private final RegionView regions;
+    private @Nullable CopiedData copies;
     private volatile @Nullable KeyManager keys;
     private @Nullable Topic<ConfigSubscribeRequest> topic;
     private @Nullable AutoAbort autoAbort;
@@ -72,7 +78,8 @@ public final class ConfigModule implements ServerModule {
     /**
      * @param rules extra validation for the content of particular groups
      */
-    public ConfigModule(List<ContentRule> rules) {
+    public ConfigModule(List<ContentRule> rules, RegionView regions) {
+        this.regions = regions;
         this.rules = List.copyOf(rules);
     }
 
@@ -89,7 +96,6 @@ public final class ConfigModule implements ServerModule {
 
     @Override
     public void open(ServerContext serverContext, Ports ports) {
-        ResponseHeaders headers = serverContext.headers();
         Records records = serverContext.records();
         PublishValidator validator = new PublishValidator(
                 view,
@@ -104,13 +110,28 @@ public final class ConfigModule implements ServerModule {
                 manager,
                 serverContext.authorizer(),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS));
+
+        ConfigContext context = context(serverContext, validator, secrets);
+        copies = new CopiedConfiguration(context, serverContext, regions);
+        autoAbort = new AutoAbort(context);
+        subscriptions.onRejection(autoAbort::rejected);
+        RetentionClock clock = serverContext.threads().retentionClock();
+        retention = new RetentionJob(serverContext.replica(), clock::nanoTime, clock::millis);
+        serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
+        serve(serverContext, ports, context, manager);
+    }
+
+    private ConfigContext context(ServerContext serverContext, PublishValidator validator, Secrets secrets) {
+        Records records = serverContext.records();
         References references = new References(view.references(), records, secrets, serverContext.authorizer());
-        ConfigContext context = new ConfigContext(
+        CopiedGroups copied =
+                new CopiedGroups(regions, () -> serverContext.replica().featureLevel() >= FeatureLevel.REGIONS);
+        return new ConfigContext(
                 view,
                 records,
-                headers,
+                serverContext.headers(),
                 serverContext.reads().pool(),
-                new OptimisticTxnRunner(records, references),
+                new OptimisticTxnRunner(records, references, copied),
                 validator,
                 new DraftFormats(
                         validator,
@@ -124,13 +145,8 @@ public final class ConfigModule implements ServerModule {
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS),
                 secrets,
-                references);
-        autoAbort = new AutoAbort(context);
-        subscriptions.onRejection(autoAbort::rejected);
-        RetentionClock clock = serverContext.threads().retentionClock();
-        retention = new RetentionJob(serverContext.replica(), clock::nanoTime, clock::millis);
-        serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
-        serve(serverContext, ports, context, manager);
+                references,
+                copied);
     }
 
     private void serve(ServerContext serverContext, Ports ports, ConfigContext context, KeyManager manager) {
@@ -198,6 +214,11 @@ public final class ConfigModule implements ServerModule {
         serverContext.threads().every(Duration.ofSeconds(10), "plan-expiry", opened::expire);
         plans = opened;
         return opened;
+    }
+
+    /** The configuration part of imports and exports. Available once the module is open. */
+    public CopiedData copies() {
+        return Objects.requireNonNull(copies);
     }
 
     /** The subscriptions to configuration. Available once the module is open. */

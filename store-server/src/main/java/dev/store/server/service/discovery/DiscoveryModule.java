@@ -19,10 +19,17 @@ import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.CopyProgress;
+import dev.store.server.core.regions.FailoverTargets;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.discovery.check.ActiveChecks;
 import dev.store.server.service.discovery.check.AliasChecks;
 import dev.store.server.service.discovery.check.CheckProber;
+import dev.store.server.service.discovery.regions.CopiedServices;
+import dev.store.server.service.discovery.regions.FailoverController;
+import dev.store.server.service.discovery.regions.FailoverPolicies;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.InstanceReaper;
 import dev.store.server.service.discovery.registry.LeftoverExpiry;
@@ -47,6 +54,21 @@ public final class DiscoveryModule implements ServerModule {
 
     private volatile @Nullable ServiceWatches watches;
     private volatile @Nullable InstanceWriter writer;
+
+    private final RegionView regions;
+    private final CopyProgress progress;
+    private final CopiedServices copies;
+
+    public DiscoveryModule(RegionView regions, CopyProgress progress) {
+        this.regions = regions;
+        this.progress = progress;
+        this.copies = new CopiedServices(view, regions);
+    }
+
+    /** The services part of imports and exports. */
+    public CopiedData copies() {
+        return copies;
+    }
 
     /** A read-only view of services and instances for other modules. */
     public ServiceDirectory known() {
@@ -80,7 +102,10 @@ public final class DiscoveryModule implements ServerModule {
                     checks.check(instance);
                     return upgrade.check(instance);
                 },
-                context.authorizer());
+                context.authorizer(),
+                new FailoverPolicies(
+                        new FailoverTargets(regions, known()),
+                        new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.REGIONS)));
         ServiceWatches opened = new ServiceWatches(
                 view, watchSources(context), context.threads().watches());
         view.follow(opened);
@@ -89,7 +114,7 @@ public final class DiscoveryModule implements ServerModule {
         ports.grpc().add(service.bound(opened, context.threads().watches()));
     }
 
-    private static ServiceWatches.Sources watchSources(ServerContext context) {
+    private ServiceWatches.Sources watchSources(ServerContext context) {
         return new ServiceWatches.Sources(
                 context.records()::reached,
                 revision -> context.records()
@@ -101,7 +126,8 @@ public final class DiscoveryModule implements ServerModule {
                 (delay, action) -> {
                     var unused = context.threads().timer().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
                 },
-                (caller, service) -> DiscoveryService.mayRead(context.authorizer(), caller, service));
+                (caller, service) -> DiscoveryService.mayRead(context.authorizer(), caller, service),
+                regions);
     }
 
     /** The subscriptions to services. Available once the module is open. */
@@ -125,6 +151,11 @@ public final class DiscoveryModule implements ServerModule {
                     "leftovers",
                     () -> expiry.run(context.replica().info(), context.records(), clock.nanoTime()));
         }
+        FailoverController failover = new FailoverController(view, regions, progress, context.records());
+        context.everyOnLeader(
+                FailoverController.INTERVAL,
+                "failover",
+                () -> failover.run(context.replica().term(), System.nanoTime()));
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         threads.every(Duration.ofSeconds(1), "instance cache", () -> view.trimCache(System.nanoTime()));
         ChecksSettings checks = context.settings().checks();

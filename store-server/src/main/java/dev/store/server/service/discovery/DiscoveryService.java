@@ -41,8 +41,10 @@ import dev.store.server.core.auth.ReadFilter;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.records.HostAddress;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.stream.SlowConsumerDetector;
 import dev.store.server.core.subscription.SingleSubscriptionStream;
+import dev.store.server.service.discovery.regions.FailoverPolicies;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.CheckRequests;
@@ -82,13 +84,18 @@ final class DiscoveryService {
     private final ResponseHeaders headers;
     private final RegistrationRules rules;
     private final Authorizer authorizer;
+    private final FailoverPolicies failover;
+    private final RegionView regions;
 
     DiscoveryService(
             ServiceRegistry registry,
             Heartbeats heartbeats,
             ResponseHeaders headers,
             RegistrationRules rules,
-            Authorizer authorizer) {
+            Authorizer authorizer,
+            FailoverPolicies failover) {
+        this.failover = failover;
+        this.regions = failover.targets().regions();
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
@@ -282,10 +289,13 @@ final class DiscoveryService {
     private CompletableFuture<SetPolicyResponse> setPolicy(Caller caller, SetPolicyRequest request) {
         InstanceRequests.name("service", request.getService());
         InstanceRequests.policy(request.getPolicy());
-        return registry.setPolicy(caller, request.getService(), request.hasPolicy() ? request.getPolicy() : null)
-                .thenApply(result -> SetPolicyResponse.newBuilder()
-                        .setHeader(headers.at(result.getRevision()))
-                        .build());
+        return failover.check(caller.namespace(), request.getService(), request.getPolicy())
+                .thenCompose(warnings -> registry.setPolicy(
+                                caller, request.getService(), request.hasPolicy() ? request.getPolicy() : null)
+                        .thenApply(result -> SetPolicyResponse.newBuilder()
+                                .setHeader(headers.at(result.getRevision()))
+                                .addAllWarnings(warnings)
+                                .build()));
     }
 
     private CompletableFuture<ForgetServiceResponse> deleteService(Caller caller, ForgetServiceRequest request) {
@@ -360,10 +370,13 @@ final class DiscoveryService {
     }
 
     private ByteString resolve(Caller caller, ResolveRequest request, long revision) {
-        ServiceSnapshot service = registry.view().service(caller.namespace(), request.getService());
+        ServiceSource source = ServiceSource.of(regions, request.getFromRegion(), request.getEvery());
+        source.require(regions, registry.view(), caller.namespace(), request.getService());
+        ServiceSnapshot service = source.find(registry.view(), caller.namespace(), request.getService());
         // The revision was read before the snapshot, so the snapshot shows the service at the greater of the two.
         long shown = service == null ? revision : Math.max(revision, service.lastChange());
         ByteString header = ResolveResponse.newBuilder()
+                .setFromRegion(request.getFromRegion())
                 .setHeader(headers.at(shown))
                 .build()
                 .toByteString();

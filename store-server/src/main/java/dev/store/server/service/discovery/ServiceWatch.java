@@ -5,6 +5,7 @@ import dev.store.api.v1.KnownService;
 import dev.store.api.v1.TrafficSupport;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.core.records.Instances;
+import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.subscription.SubscribedClients.Interest;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
@@ -37,11 +38,19 @@ final class ServiceWatch extends Subscription {
      * @param namesOnly whether to send service summaries without instances
      * @param nodes whether a watch of all services includes the records of nodes
      * @param visible selects the services that the watcher is told about
+     * @param source has a region only in a watch of one service
      */
     record WatchScope(
-            String namespace, @Nullable String service, boolean namesOnly, boolean nodes, Predicate<String> visible) {
+            String namespace,
+            @Nullable String service,
+            boolean namesOnly,
+            boolean nodes,
+            Predicate<String> visible,
+            ServiceSource source) {
         boolean covers(String name) {
-            return service == null ? nodes || !name.equals(Instances.NODES) : service.equals(name);
+            return service == null
+                    ? (nodes || !name.equals(Instances.NODES)) && !RegionNames.isCopy(name)
+                    : service.equals(name);
         }
     }
 
@@ -232,7 +241,7 @@ final class ServiceWatch extends Subscription {
     }
 
     private @Nullable ServiceVersion current(String name) {
-        ServiceSnapshot snapshot = watches.view().service(wanted.namespace(), name);
+        ServiceSnapshot snapshot = wanted.source().find(watches.view(), wanted.namespace(), name);
         return snapshot == null || !wanted.visible().test(name) ? null : snapshot.version();
     }
 

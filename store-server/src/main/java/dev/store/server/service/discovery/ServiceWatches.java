@@ -12,6 +12,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.records.ChangeFanOut;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.subscription.SharedMessages;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.service.discovery.request.InstanceRequests;
@@ -51,7 +52,13 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
     private static final Duration HOLD_PER_WATCHER = Duration.ofNanos(250_000);
     private static final int HOLD_UP_TO_WATCHERS = 1_000;
 
-    private record WatchKey(String namespace, @Nullable String service) {}
+    private record WatchKey(String namespace, @Nullable String service) {
+        static WatchKey of(ServiceWatch.WatchScope scope) {
+            String service = scope.service();
+            return new WatchKey(
+                    scope.namespace(), service == null ? null : scope.source().storedName(service));
+        }
+    }
 
     /**
      * The parts of a node that watches use.
@@ -67,7 +74,8 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
             LongFunction<CompletableFuture<?>> fresh,
             Function<String, Runnable> quota,
             BiConsumer<Duration, Runnable> timer,
-            BiPredicate<Caller, String> mayRead) {}
+            BiPredicate<Caller, String> mayRead,
+            RegionView regions) {}
 
     private final ServiceView view;
     private final Sources sources;
@@ -136,21 +144,31 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
                     case SCOPE_NOT_SET ->
                         throw InstanceRequests.invalid("scope", "not set", "one of service, all_instances, names");
                 };
+        if (service == null && !request.getFromRegion().isEmpty()) {
+            throw InstanceRequests.invalid("from_region", "set", "only in a watch of one service");
+        }
+        ServiceSource source = ServiceSource.of(
+                sources.regions, request.getFromRegion(), request.getLocalOnly() || request.hasNames());
         ServiceWatch.WatchScope scope = new ServiceWatch.WatchScope(
                 caller.namespace(),
                 service,
                 request.hasNames(),
                 request.getNodes(),
-                request.getReadableOnly() ? name -> sources.mayRead.test(caller, name) : name -> true);
+                request.getReadableOnly() ? name -> sources.mayRead.test(caller, name) : name -> true,
+                source);
+        CompletableFuture<?> fresh = sources.fresh.apply(request.getAtLeastRevision());
         ServiceWatch watch = new ServiceWatch(
                 subscriber,
                 this,
                 scope,
-                sources.fresh.apply(request.getAtLeastRevision()),
+                source.region().isEmpty()
+                        ? fresh
+                        : fresh.thenRun(
+                                () -> source.require(sources.regions, view, caller.namespace(), request.getService())),
                 request.getKnownList(),
                 sources.quota.apply(caller.namespace()));
         count.incrementAndGet();
-        watches.subscribe(new WatchKey(caller.namespace(), service), watch);
+        watches.subscribe(WatchKey.of(scope), watch);
         if (stopped) {
             subscriber.fail(stopping());
         }
@@ -159,8 +177,7 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
 
     void remove(ServiceWatch watch) {
         count.decrementAndGet();
-        watches.unsubscribe(
-                new WatchKey(watch.scope().namespace(), watch.scope().service()), watch);
+        watches.unsubscribe(WatchKey.of(watch.scope()), watch);
     }
 
     ServiceView view() {

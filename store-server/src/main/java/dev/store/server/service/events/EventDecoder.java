@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
+import dev.store.server.core.regions.RegionNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,9 +70,9 @@ final class EventDecoder {
             return null;
         }
         return switch (kind) {
-            case INSTANCE -> ServiceEvents.instance(change);
+            case INSTANCE -> isCopy(change) ? null : ServiceEvents.instance(change);
             case CHECK -> ServiceEvents.check(change);
-            case SERVICE -> ServiceEvents.service(change);
+            case SERVICE -> isCopy(change) ? null : ServiceEvents.service(change);
             case CONFIG -> ConfigEvents.head(change);
             case CONFIG_VERSION -> ConfigEvents.version(change);
             case CONFIG_GRAY -> ConfigEvents.canary(change);
@@ -88,10 +89,15 @@ final class EventDecoder {
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
             case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
-            // Rules belong in the audit log.
-            case APPROVAL_RULE, CHANGE_CONTENT -> null;
+            // Rules and links belong in the audit log.
+            case APPROVAL_RULE, CHANGE_CONTENT, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION -> null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.
             case ZNODE, ZNODE_CHILDREN, ZNODE_SESSION, ZNODE_MULTI -> null;
         };
+    }
+
+    /** The instances of another region have their events there. */
+    private static boolean isCopy(StoredChange change) {
+        return RegionNames.isCopy(change.parts(1).get(0));
     }
 }

@@ -70,7 +70,7 @@ final class ServiceEvents {
                 .setInstance(details);
     }
 
-    /** Returns null unless the service was deleted or its policy changed; registrations also write this record. */
+    /** Returns null unless the service was deleted, its policy changed or its callers moved; registrations also write this record. */
     static ChangeEvent.@Nullable Builder service(StoredChange change) throws InvalidProtocolBufferException {
         ChangeEvent.Builder event =
                 change.event(EventKind.EVENT_KIND_SERVICE, change.parts(1).get(0));
@@ -78,9 +78,14 @@ final class ServiceEvents {
             return event;
         }
         boolean comparable = change.isCreate() || change.hasPrevious();
-        return comparable && !ServiceRecord.parseFrom(change.value()).equals(ServiceRecord.parseFrom(change.previous()))
-                ? event.setAction(EventAction.EVENT_ACTION_UPDATED).setPart("policy")
-                : null;
+        ServiceRecord now = ServiceRecord.parseFrom(change.value());
+        ServiceRecord before = ServiceRecord.parseFrom(change.previous());
+        if (!comparable || now.equals(before)) {
+            return null;
+        }
+        boolean samePolicy = now.hasPolicy() && now.getPolicy().equals(before.getPolicy());
+        String move = now.hasFailover() ? "failover to " + now.getFailover().getTarget() : "return from failover";
+        return event.setAction(EventAction.EVENT_ACTION_UPDATED).setPart(samePolicy ? move : "policy");
     }
 
     private static ChangeEvent.InstanceDetails.Builder details(List<String> key) {

@@ -157,6 +157,12 @@ final class NamespaceDeletion {
     private <T> CompletableFuture<T> read(Function<KeyspaceView, T> reader) {
         return context.reads().large(ReadOptions.getDefaultInstance(), view -> {
             RequiredPermission.manageAll(namespace).forEach(this::require);
+            if (count(view, RecordKind.REGION_IMPORT) > 0) {
+                throw new StoreException(
+                        ErrorCode.READ_ONLY_COPY,
+                        "namespace \"" + namespace
+                                + "\" imports from another region; run \"store region detach\" first");
+            }
             if (removesQuota(view)) {
                 require(RequiredPermission.of(AccessKind.ACCESS_KIND_ACCESS, AccessAction.ACCESS_ACTION_WRITE));
             }

@@ -8,6 +8,7 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -39,7 +40,8 @@ final class InMemoryDns implements ServiceDirectory {
         List<ReplicaInfo.MemberAddress> members = List.of(
                 new ReplicaInfo.MemberAddress(1, "m1", "10.9.0.1:7400", "10.9.0.1:7401", false),
                 new ReplicaInfo.MemberAddress(2, "m2", "10.9.0.2:7400", "10.9.0.2:7401", true));
-        DnsNameLookup names = new DnsNameLookup(this, () -> DnsMembers.asService(members), Runnable::run, () -> 0);
+        DnsNameLookup names = new DnsNameLookup(
+                this, new RegionView(""), () -> DnsMembers.asService(members), Runnable::run, () -> 0);
         DnsZone zone = new DnsZone(
                 names, new HostLookups(InMemoryDns::resolve), Authorizer.open(), () -> true, Duration.ofSeconds(7));
         responder = new DnsResponder(zone, new DnsMetrics());

@@ -7,6 +7,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.server.core.records.RecordChange;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.stream.SlowConsumerDetector;
 import dev.store.server.core.subscription.SingleSubscriptionStream;
 import dev.store.server.service.discovery.request.InstanceKey;
@@ -34,7 +35,8 @@ final class WatchedView {
                     CompletableFuture::completedFuture,
                     namespace -> () -> {},
                     (delay, action) -> timers.add(action),
-                    (caller, service) -> true),
+                    (caller, service) -> true,
+                    new RegionView("")),
             Runnable::run);
 
     WatchedView() {

@@ -36,7 +36,7 @@ final class InstanceListCache {
      *
      * @param route the route, because each route has its own format
      */
-    record CacheKey(String route, String namespace, String service, boolean passing) {}
+    record CacheKey(String route, String datacenter, String namespace, String service, boolean passing) {}
 
     private record CachedList(long change, HttpData json) {
         int size() {

@@ -27,7 +27,7 @@ public final class ConsulInstanceJson {
     private final Map<String, String> fields;
 
     public ConsulInstanceJson(InstanceState state, String datacenter) {
-        this.datacenter = datacenter;
+        this.datacenter = Instances.sourceRegion(state).orElse(datacenter);
         this.state = state;
         this.instance = state.getInstance();
         this.fields = instance.getAdapterFieldsMap();

@@ -37,6 +37,7 @@ import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.RegionView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -69,11 +70,13 @@ public final class ConsulBackend {
     private final AdapterCalls calls;
     private final ServerContext context;
     private final ServiceDirectory services;
+    private final RegionView regions;
     private final FeatureLevelCheck level;
     private final CatalogChanges changes;
     private final DeregisteredIds deregistered = new DeregisteredIds();
 
-    public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services) {
+    public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services, RegionView regions) {
+        this.regions = regions;
         this.calls = calls;
         this.context = context;
         this.services = services;
@@ -84,6 +87,11 @@ public final class ConsulBackend {
 
     CatalogChanges changes() {
         return changes;
+    }
+
+    /** The other datacenters, which are the linked regions. */
+    public Set<String> linkedRegions() {
+        return regions.links().keySet();
     }
 
     public AdapterCalls calls() {
@@ -263,8 +271,12 @@ public final class ConsulBackend {
      *
      * @param wanted null for all instances
      */
-    ServiceReads.Result find(
-            String namespace, long revision, Collection<String> names, @Nullable Predicate<InstanceState> wanted) {
+    static ServiceReads.Result find(
+            ServiceDirectory services,
+            String namespace,
+            long revision,
+            Collection<String> names,
+            @Nullable Predicate<InstanceState> wanted) {
         List<List<InstanceState>> instances = new ArrayList<>();
         long index = 0;
         for (String name : names) {

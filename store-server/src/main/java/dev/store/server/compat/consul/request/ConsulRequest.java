@@ -11,6 +11,7 @@ import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.compat.consul.protocol.PercentDecoder;
 import dev.store.server.core.http.AdapterCalls;
+import dev.store.server.core.records.ServiceDirectory;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -18,9 +19,11 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * One request to the Consul API, with the collaborators that its route handler needs.
@@ -41,6 +44,10 @@ public record ConsulRequest(
         LocalLockState lockState) {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** The reads that the copy of another region can answer. */
+    private static final Pattern SERVICE_READ =
+            Pattern.compile("/v1/(catalog/services$|(catalog|health)/(service|connect)/|health/checks/)");
+
     /** The requested namespace. Empty means the default namespace, in both Store and Consul. */
     public String namespace() {
         String parameter = params.text("ns");
@@ -49,12 +56,38 @@ public record ConsulRequest(
 
     /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
     public void requireThisCluster() {
-        requireDatacenter("dc", params.text("dc"));
+        if (remoteRegion().isEmpty()) {
+            requireDatacenter("dc", params.text("dc"));
+        }
         requireDefaultPartition(params.text("partition"));
         requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));
         if (!params.text("peer").isEmpty()) {
             throw ConsulException.badRequest("peer: Store has no cluster peering; leave the parameter out");
         }
+    }
+
+    /** The linked region whose services the request reads; empty if it is about this cluster. */
+    String remoteRegion() {
+        String named = params.text("dc").toLowerCase(Locale.ROOT);
+        return backend.linkedRegions().contains(named)
+                        && method == HttpMethod.GET
+                        && SERVICE_READ.matcher(context.path()).lookingAt()
+                ? named
+                : "";
+    }
+
+    /** Whether this is the request by which a caller finds the instances of a service, so that it follows a failover. */
+    boolean failsOver() {
+        return context.path().startsWith("/v1/health/service/")
+                || context.path().startsWith("/v1/health/connect/");
+    }
+
+    /** The services that a read of this request shows. */
+    ServiceDirectory services() {
+        if (!remoteRegion().isEmpty()) {
+            return backend.services().ofRegion(remoteRegion());
+        }
+        return failsOver() ? backend.services().forCallers() : backend.services();
     }
 
     public String datacenter() {
@@ -66,7 +99,10 @@ public record ConsulRequest(
             throw new ConsulException(
                     500,
                     "No path to datacenter: " + field + " is " + ConsulJson.quoteForError(requested)
-                            + "; leave it out or use " + datacenter());
+                            + "; leave it out or use " + datacenter()
+                            + (backend.linkedRegions().isEmpty()
+                                    ? ""
+                                    : ". Only the services of a linked region can be read"));
         }
     }
 

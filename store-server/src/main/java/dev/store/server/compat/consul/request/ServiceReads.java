@@ -83,11 +83,16 @@ public final class ServiceReads {
 
     /** Whether a query for a name finds the registered instances of exactly one service. */
     public static boolean isSingle(ConsulRequest request, String service) {
-        return otherSpellings(request, service).isEmpty() && !service.equalsIgnoreCase(ConsulBackend.MEMBERS);
+        return otherSpellings(request, service).isEmpty() && !isMembers(request, service);
+    }
+
+    private static boolean isMembers(ConsulRequest request, String service) {
+        return service.equalsIgnoreCase(ConsulBackend.MEMBERS)
+                && request.remoteRegion().isEmpty();
     }
 
     private static List<String> otherSpellings(ConsulRequest request, String service) {
-        return request.backend().services().spellings(ConsulBackend.namespace(request), service).stream()
+        return request.services().spellings(ConsulBackend.namespace(request), service).stream()
                 .filter(name -> !name.equals(service))
                 .toList();
     }
@@ -104,15 +109,15 @@ public final class ServiceReads {
                 return CompletableFuture.completedFuture(found);
             }
             return request.backend().permissions(request).thenApply(permissions -> {
-                Result all = request.backend()
-                        .find(
-                                permissions.namespace(),
-                                found.revision,
-                                request.backend().services().spellings(permissions.namespace(), service).stream()
-                                        .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
-                                        .toList(),
-                                null);
-                all = service.equalsIgnoreCase(ConsulBackend.MEMBERS) ? withMembers(request, all) : all;
+                Result all = ConsulBackend.find(
+                        request.services(),
+                        permissions.namespace(),
+                        found.revision,
+                        request.services().spellings(permissions.namespace(), service).stream()
+                                .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                                .toList(),
+                        null);
+                all = isMembers(request, service) ? withMembers(request, all) : all;
                 LargeHttpResponses.need(request.context(), all.estimatedBytes());
                 return all.notBefore(found.index);
             });
@@ -135,8 +140,8 @@ public final class ServiceReads {
             return CompletableFuture.completedFuture(new Result(List.of(), List.of(), 0, 0));
         }
         return lastChange(request, read, service).thenApply(last -> {
-            Result found = request.backend()
-                    .find(ConsulBackend.namespace(request), last.revision, List.of(service), null)
+            Result found = ConsulBackend.find(
+                            request.services(), ConsulBackend.namespace(request), last.revision, List.of(service), null)
                     .notBefore(last.index);
             LargeHttpResponses.need(request.context(), found.estimatedBytes());
             return found;
@@ -144,9 +149,12 @@ public final class ServiceReads {
     }
 
     /** The index of a service does not fall when the service expires. */
-    private static long index(ConsulRequest request, ResolveResponse response) {
+    private static long index(ConsulRequest request, String service, ResolveResponse response) {
+        // The response is about the local instances only.
+        ResolvedService called =
+                request.failsOver() ? request.services().service(ConsulBackend.namespace(request), service) : null;
         return response.getKnown()
-                ? response.getLastChangeRevision()
+                ? Math.max(response.getLastChangeRevision(), called == null ? 0 : called.revision())
                 : Math.min(absentRevision(request), response.getHeader().getRevision());
     }
 
@@ -157,13 +165,14 @@ public final class ServiceReads {
     /** Reads only the revision of a service's last change, without its instances. */
     public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read, String service) {
         ResolveRequest storeRequest = ServiceDirectory.probe(request.namespace(), service)
+                .setFromRegion(request.remoteRegion())
                 .setRead(read)
                 .build();
         return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
                 .thenApply(response -> new Result(
                         List.of(),
                         List.of(),
-                        index(request, response),
+                        index(request, service, response),
                         response.getHeader().getRevision()));
     }
 
@@ -194,13 +203,17 @@ public final class ServiceReads {
                         () -> CompletableFuture.supplyAsync(
                                 () -> {
                                     long index = backend.services().revision(namespace);
-                                    Result services = backend.find(
+                                    Result services = ConsulBackend.find(
+                                                    request.services(),
                                                     namespace,
                                                     revision,
-                                                    backend.services().populated(namespace),
+                                                    request.services().populated(namespace),
                                                     wanted)
                                             .notBefore(index);
-                                    Result found = wanted == null ? withMembers(request, services) : services;
+                                    Result found = wanted == null
+                                                    && request.remoteRegion().isEmpty()
+                                            ? withMembers(request, services)
+                                            : services;
                                     LargeHttpResponses.need(request.context(), found.estimatedBytes());
                                     retain(
                                             request,
@@ -274,12 +287,14 @@ public final class ServiceReads {
         WatchServicesRequest storeRequest = WatchServicesRequest.newBuilder()
                 .setNamespace(request.namespace())
                 .setService(name)
+                .setFromRegion(mayHaveExpired ? request.remoteRegion() : "")
+                .setLocalOnly(!request.failsOver())
                 .build();
         return (index, changed) -> watch(request, storeRequest, changed, message -> {
             if (mayHaveExpired
                     && message.getComplete()
                     && absentRevision(request) > index
-                    && request.backend().services().service(ConsulBackend.namespace(request), name) == null) {
+                    && request.services().service(ConsulBackend.namespace(request), name) == null) {
                 changed.complete(absentRevision(request));
             }
             for (ServiceSummary service : message.getServicesList()) {

@@ -21,7 +21,9 @@ final class ZonePriorities {
         ServicePolicy policy = service == null ? ServicePolicy.getDefaultInstance() : service.policy();
         List<String> failover = serviceState.policy().getFailoverZonesList();
         boolean noLocality = nodeInfo.zone().isEmpty() && nodeInfo.region().isEmpty();
-        boolean samePriority = noLocality || (policy.getNoZonePreference() && failover.isEmpty());
+        boolean samePriority = noLocality
+                || (service != null && service.failsOver())
+                || (policy.getNoZonePreference() && failover.isEmpty());
         int[] priorities = new int[instances.size()];
         NavigableMap<Integer, Long> healthy = new TreeMap<>();
         for (int i = 0; i < priorities.length; i++) {

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Makes one plan: it compares, validates the resulting state as a single release, and orders the changes. It blocks. */
-final class Planner {
+public final class Planner {
     private static final String METHOD = ConfigGrpc.getPlanMethod().getFullMethodName();
 
     private final ConfigContext context;
@@ -48,7 +48,8 @@ final class Planner {
     private final PlanSource source;
     private final ConfigPlanResponse.Builder summary = ConfigPlanResponse.newBuilder();
 
-    Planner(ConfigContext context, Quotas quotas, Caller caller, ConfigPlanRequest options, List<ConfigSource> parts) {
+    public Planner(
+            ConfigContext context, Quotas quotas, Caller caller, ConfigPlanRequest options, List<ConfigSource> parts) {
         this.quotas = quotas;
         this.context = context;
         this.caller = caller;
@@ -110,6 +111,12 @@ final class Planner {
             items = ordered(items, revision);
         }
         return new MadePlan(caller.namespace(), source, summary.build(), items, draftsOnly);
+    }
+
+    /** Validates changes that the caller has found itself, and returns their steps. The source provides the contents. */
+    public List<ConfigApplyRequest.Builder> steps(List<ConfigPlanItem> changes) {
+        List<ConfigPlanItem> items = ordered(changes, context.records().reached());
+        return PlanSteps.requests(source, items, summary.getStepsCount());
     }
 
     private List<ConfigPlanItem> ordered(List<ConfigPlanItem> items, long revision) {

@@ -55,8 +55,8 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
                             .map(AttachedSchema::toProto)
                             .forEach(schema -> schemas.put(PlanSource.name(schema), schema));
                 }));
-        entries.keySet().removeIf(name -> !source.covers(name));
-        schemas.keySet().removeIf(name -> !source.covers(name));
+        entries.keySet().removeIf(name -> !source.covers(name) || isUnnamedCopy(name));
+        schemas.keySet().removeIf(name -> !source.covers(name) || isUnnamedCopy(name));
         entries.replaceAll(
                 (name, entry) -> entry.getMasked() && source.mayChangeSecret(name) && source.draft(name) != null
                         ? revealed(entry, mustReveal)
@@ -64,6 +64,12 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
         return new PlanComparison(source, entries, schemas, key -> stored.find(EntryName.of(caller.namespace(), key))
                 .filter(ConfigRecord::getSecret)
                 .isPresent());
+    }
+
+    /** Pruning a whole namespace leaves out the groups that another region owns. */
+    private boolean isUnnamedCopy(String name) {
+        String group = PlanSource.group(name);
+        return context.copies().isCopy(new EntryName(caller.namespace(), group, "")) && !source.mentions(group);
     }
 
     /** Returns whether the caller may read the whole group, and so its schemas. Otherwise it must select entries that it may read. */

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.publish;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ConfigCanaryStep;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.ReadConsistency;
@@ -88,13 +89,17 @@ final class ApprovalCheck {
     private Command admitted(List<EntryName> ruled) {
         Clearance.Stamp stamp = clearance.admit(ruled);
         Command.Builder admitted = planned.build().toBuilder();
-        if (stamp != null) {
+        if (stamp != null || !clearance.originals().isEmpty()) {
             for (TxnOp.Builder operation : admitted.getTxnBuilder().getThenBuilderList()) {
                 if (putsVersion(operation.build())) {
+                    ConfigVersionRecord version = version(operation.getPut());
+                    ConfigEntry original = clearance
+                            .originals()
+                            .get(EntryName.of(namespace, operation.getPut().getKey()));
+                    version = original == null ? version : copied(version, original);
                     operation
                             .getPutBuilder()
-                            .setValue(
-                                    stamped(version(operation.getPut()), stamp).toByteString());
+                            .setValue((stamp == null ? version : stamped(version, stamp)).toByteString());
                 }
             }
         }
@@ -149,6 +154,14 @@ final class ApprovalCheck {
         return steps.get(steps.size() - 1).getAction() == ConfigCanaryStep.Action.ACTION_ABORTED
                 || version.getReview().getRequestId() != 0
                 || steps.stream().anyMatch(step -> step.getReview().getRequestId() != 0);
+    }
+
+    private static ConfigVersionRecord copied(ConfigVersionRecord version, ConfigEntry original) {
+        ConfigVersionRecord.Builder copy = version.toBuilder()
+                .setOrigin(original.getOrigin())
+                .setAuthor(original.getAuthor())
+                .setComment(original.getComment());
+        return (original.hasReview() ? copy.setReview(original.getReview()) : copy).build();
     }
 
     private static ConfigVersionRecord stamped(ConfigVersionRecord version, Clearance.Stamp stamp) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class AssumedSchemas {
     static final AssumedSchemas NONE = new AssumedSchemas(Map.of());
 
+    /** Assumes that no schema is attached. */
+    static final AssumedSchemas IGNORED = new AssumedSchemas(Map.of());
+
     /** Two schemas can apply to each draft: its own and that of its group. */
     private static final int MAX_SCHEMAS = 2 * Limits.CONFIG_RELEASE_ENTRIES;
 
@@ -46,7 +49,7 @@ final class AssumedSchemas {
     AttachedSchema schema(ConfigView view, EntryName name) {
         AttachedSchema assumed = schemas.get(name);
         if (assumed == null) {
-            return view.schema(name);
+            return this == IGNORED ? null : view.schema(name);
         }
         return assumed.sizeBytes() == 0 ? null : assumed;
     }

@@ -2,6 +2,7 @@ package dev.store.server.service.configuration.publish;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigReview;
 import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.EntryName;
@@ -41,4 +42,9 @@ public interface Clearance {
      */
     @Nullable
     Stamp admit(List<EntryName> ruled);
+
+    /** If the write copies versions from another region: each with its origin, and its author, comment and review there. */
+    default Map<EntryName, ConfigEntry> originals() {
+        return Map.of();
+    }
 }

@@ -36,7 +36,8 @@ public record ConfigContext(
         FeatureLevelCheck cleanup,
         FeatureLevelCheck plans,
         Secrets secrets,
-        References references) {
+        References references,
+        CopiedGroups copies) {
 
     /** Decides which writes need approval. The result serves one read on the read pool. */
     public ApprovalRules approvalRules(KeyspaceView keyspace, String namespace) {

@@ -53,6 +53,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     /** Validates the deletions, and adds them to a command. */
     RecordCommand write(RecordCommand command, boolean expires) {
         for (Item item : items) {
+            context.copies().requireWritable(caller, item.name);
             EntryState state = context.view().entry(item.name);
             if (state == null) {
                 throw ConfigKeyspaceReader.notFound(item.name);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The first plan uses this member's in-memory view, which may be stale. The view is refreshed only if that plan
  * fails or changes nothing, so the usual write needs no extra round trip.
  *
- * <p>Every write of configuration runs here, and so passes the {@link ApprovalCheck}.
+ * <p>Every write of configuration runs here, and so passes the {@link ApprovalCheck} and the check for {@link CopiedGroups}.
  */
 public final class OptimisticTxnRunner {
     private static final int MAX_ATTEMPTS = 100;
@@ -81,7 +81,10 @@ public final class OptimisticTxnRunner {
     private final Records records;
     private final References references;
 
-    public OptimisticTxnRunner(Records records, References references) {
+    private final CopiedGroups copies;
+
+    public OptimisticTxnRunner(Records records, References references, CopiedGroups copies) {
+        this.copies = copies;
         this.references = references;
         this.records = records;
     }
@@ -165,7 +168,7 @@ public final class OptimisticTxnRunner {
             } catch (StoreException e) {
                 return CompletableFuture.completedFuture(new Planned<>(null, null, e));
             }
-            return plan.thenCompose(this::checked).handle((made, failure) -> {
+            return plan.thenCompose(made -> checked(made, revision)).handle((made, failure) -> {
                 if (failure == null) {
                     return made;
                 }
@@ -179,8 +182,11 @@ public final class OptimisticTxnRunner {
             });
         }
 
-        private CompletableFuture<Planned<T>> checked(Plan<T> plan) {
+        private CompletableFuture<Planned<T>> checked(Plan<T> plan, long revision) {
             RecordCommand command = plan.command();
+            if (command != null) {
+                copies.guard(caller, command, revision);
+            }
             return command == null
                     ? CompletableFuture.completedFuture(new Planned<>(null, plan.unchanged(), null))
                     : new ApprovalCheck(caller.namespace(), command, clearance)
@@ -238,6 +244,7 @@ public final class OptimisticTxnRunner {
                     GRAY_ACTIVE,
                     APPROVAL_REQUIRED,
                     REQUEST_CLOSED,
+                    READ_ONLY_COPY,
                     QUOTA_EXCEEDED,
                     GRAY_NOT_FOUND -> true;
             default -> false;

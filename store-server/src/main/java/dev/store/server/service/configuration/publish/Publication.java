@@ -22,6 +22,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
+import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.configuration.format.ChangedValues;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.SpringCompatibilityCheck;
@@ -233,6 +234,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     /** Builds a version from a draft. Fails if the content is invalid. */
     ConfigEntry version(Item item, @Nullable EntryState state, Request from) {
+        context.copies().requireWritable(from.by, item.name);
         ConfigDraft draft = item.draft;
         ConfigEntry.Builder next = ConfigEntry.newBuilder()
                 .setVersion(VersionNumbers.next(state, context.headers().incarnation()))
@@ -250,7 +252,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 .setFromAddress(from.by.address())
                 .setFromInterface(from.by.recordedVia());
         ConfigEntry kept = kept(state);
-        boolean restores = from.cause == ConfigCause.CONFIG_CAUSE_ROLLBACK;
+        boolean restores = from.cause == ConfigCause.CONFIG_CAUSE_ROLLBACK || RegionNames.isLink(from.by);
         context.formats().assign(item.name, restores ? draft : DraftFormats.inherit(draft, kept), next, warnings::add);
         if (kept != null) {
             keepMetadata(draft, kept, next);
@@ -263,7 +265,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     private void check(EntryName name, ConfigEntry next, boolean restores) {
         context.validator().content(name, next, assumed).ifPresent(difference -> {
-            // A rollback restores content that applications have already run with.
+            // A rollback or a copy has content that applications have already run with.
             if (name.group().equals(SpringCompatibilityCheck.GROUP) && !restores) {
                 throw new StoreException(
                         ErrorCode.SCHEMA_VIOLATED,

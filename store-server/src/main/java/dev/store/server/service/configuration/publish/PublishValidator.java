@@ -236,7 +236,7 @@ public final class PublishValidator {
                 .toList();
     }
 
-    boolean hasRule(EntryName name) {
+    public boolean hasRule(EntryName name) {
         return rules.containsKey(name.group());
     }
 

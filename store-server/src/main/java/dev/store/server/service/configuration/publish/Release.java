@@ -21,6 +21,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.reference.BrokenReference;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
@@ -47,6 +48,9 @@ import java.util.stream.Stream;
 /**
  * Changes schemas, publishes entries and deletes entries in one transaction, after validating the state that results. The
  * planner validates a whole plan with the same code, so a plan and its steps cannot disagree.
+ *
+ * <p>A link to another region writes its copies with it too. Each of its drafts becomes a version, and schemas are not applied: the home
+ * has decided on those, perhaps by force.
  */
 public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResponse> {
     /** An error must fit into gRPC's trailers. */
@@ -96,10 +100,11 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                         request.getAuthor(),
                         request.getComment(),
                         caller,
-                        /* force= */ false,
+                        /* force= */ RegionNames.isLink(caller),
                         /* allowUnknownServices= */ true),
                 request.getKeepProtection());
-        publication.assume(readSchemas());
+        AssumedSchemas assumed = readSchemas();
+        publication.assume(RegionNames.isLink(caller) ? AssumedSchemas.IGNORED : assumed);
         ConfigEntry attribution = ConfigEntry.newBuilder()
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
@@ -197,6 +202,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     private void writeSchemas(RecordCommand command, KeyspaceView view) {
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         schemas.forEach((target, change) -> {
+            context.copies().requireWritable(caller, target);
             if (change.hasExpectedRevision()) {
                 new SchemaChanges(context).requireRevision(command, target, change.getExpectedRevision());
             }
@@ -204,9 +210,10 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                 command.delete(target.key(RecordKind.CONFIG_SCHEMA));
                 return;
             }
-            List<ConfigViolation> violations = new SchemaViolations(
-                            context, caller, stored, compile(target, change.getSchema()), schemaWarnings)
-                    .of(target, entries);
+            List<ConfigViolation> violations = RegionNames.isLink(caller)
+                    ? List.of()
+                    : new SchemaViolations(context, caller, stored, compile(target, change.getSchema()), schemaWarnings)
+                            .of(target, entries);
             if (!violations.isEmpty()) {
                 throw SchemaViolations.refusal(violations, "content that satisfies the new schema of " + target);
             }

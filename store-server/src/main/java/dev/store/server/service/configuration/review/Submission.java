@@ -56,11 +56,20 @@ final class Submission implements Change<ReviewSubmitResponse> {
     @Override
     public CompletableFuture<Plan<ReviewSubmitResponse>> plan(long revision) {
         return trial.plan(revision)
+                .thenApply(this::writable)
                 .thenCompose(plan -> plan.command() == null
                         ? CompletableFuture.completedFuture(Plan.unchanged(ReviewSubmitResponse.newBuilder()
                                 .setHeader(context.header(revision))
                                 .build()))
                         : context.read(revision, view -> submit(view, revision)));
+    }
+
+    private Plan<?> writable(Plan<?> plan) {
+        RecordCommand command = plan.command();
+        if (command != null) {
+            context.config().copies().requireWritable(caller, command);
+        }
+        return plan;
     }
 
     private Plan<ReviewSubmitResponse> submit(KeyspaceView view, long checked) {

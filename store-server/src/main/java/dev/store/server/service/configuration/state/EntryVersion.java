@@ -96,6 +96,9 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
         if (record.hasReview()) {
             entry.setReview(record.getReview());
         }
+        if (record.hasOrigin()) {
+            entry.setOrigin(record.getOrigin());
+        }
         entry.addAllCanarySteps(record.getCanaryStepsList());
         if (entry.getCanaryStepsCount() > 0) {
             entry.getCanaryStepsBuilder(entry.getCanaryStepsCount() - 1)

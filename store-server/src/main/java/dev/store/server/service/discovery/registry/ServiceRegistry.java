@@ -9,6 +9,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.ServiceFailover;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.Caller;
@@ -26,6 +27,7 @@ import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
+import dev.store.server.service.discovery.regions.FailoverController;
 import dev.store.server.service.discovery.request.CheckId;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.request.InstanceRequests;
@@ -361,12 +363,17 @@ public final class ServiceRegistry {
     }
 
     public CompletableFuture<CommandResult> setPolicy(Caller caller, String service, @Nullable ServicePolicy policy) {
-        ServiceRecord.Builder value = ServiceRecord.newBuilder();
-        if (policy != null) {
-            value.setPolicy(policy);
-        }
+        // Callers stay where they are. If this view is behind, the leader corrects the choice.
+        ServiceSnapshot present = view.service(caller.namespace(), service);
+        ServiceRecord value = policy == null
+                ? ServiceRecord.getDefaultInstance()
+                : FailoverController.record(
+                        policy,
+                        present == null
+                                ? ServiceFailover.getDefaultInstance()
+                                : present.summary().getFailover());
         return records.commitAndAwaitViews(RecordCommand.by(caller)
-                .put(InstanceKey.serviceRecord(service), value.build())
+                .put(InstanceKey.serviceRecord(service), value)
                 .build());
     }
 

@@ -9,6 +9,7 @@ import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.service.discovery.request.InstanceKey;
 import java.io.ByteArrayOutputStream;
@@ -118,7 +119,7 @@ public final class LiveInstance {
     }
 
     /** The decoded instance, without adding it to the cache. */
-    ResolvedInstance peek() {
+    public ResolvedInstance peek() {
         ResolvedInstance known = decoded;
         if (known != null) {
             return known;
@@ -359,5 +360,27 @@ public final class LiveInstance {
     /** Whether this object can stand for the other. */
     boolean hasSameRecords(LiveInstance other) {
         return leaseId == other.leaseId && Arrays.equals(bytes, other.bytes) && details.equals(other.details);
+    }
+
+    /** The instance as the one of another service. The consent of a standby does not cover its checks and its registration. */
+    LiveInstance asStandby(String service, String target) {
+        InstanceState own = peek().state();
+        Instance instance = own.getInstance().toBuilder()
+                .setService(service)
+                .setNode(target + "/" + key.node())
+                .setHost(Instances.host(own.getInstance()))
+                .clearChecks()
+                .clearAdapterFields()
+                .build();
+        InstanceState shown = InstanceState.newBuilder()
+                .setInstance(instance)
+                .setStatus(own.getStatus())
+                .setSinceMs(sinceMs)
+                .setCreateRevision(createRevision)
+                .setModRevision(modRevision)
+                .setRegisteredAtMs(registeredAtMs)
+                .setFromInterface(Instances.COPIED)
+                .build();
+        return new LiveInstance(InstanceKey.of(instance), "", shown, 0, InstanceDetails.NONE, cache);
     }
 }

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -105,11 +106,11 @@ final class ServiceRecords {
                 serviceRevision = revision;
                 return;
             }
-            InstanceKey instance = InstanceKey.of(key);
+            // All keys share the name of the service, which is not the stored one for a copy.
+            List<String> parts = RecordKey.parts(key, 3);
+            InstanceKey instance = new InstanceKey(name, parts.get(1), parts.get(2));
             LiveInstance earlier = find(beforeReload, instance);
-            // All keys share the name of the service.
-            InstanceRecords of =
-                    open(earlier == null ? new InstanceKey(name, instance.node(), instance.id()) : earlier.key());
+            InstanceRecords of = open(earlier == null ? instance : earlier.key());
             switch (kind) {
                 case INSTANCE -> of.applyDefinition(current);
                 case HEARTBEAT -> of.applyHeartbeat(current, atMs);
@@ -175,6 +176,9 @@ final class ServiceRecords {
                 counts.summary().setProtected(isProtected).setService(name).setLastChangeRevision(lastChange);
         if (known.hasPolicy()) {
             summary.setPolicy(known.getPolicy());
+        }
+        if (known.hasFailover()) {
+            summary.setFailover(known.getFailover());
         }
         return new ServiceSnapshot(
                 summary.build(),

@@ -37,6 +37,16 @@ public final class ServiceSnapshot {
         this.version = new ServiceVersion(instances, summary);
     }
 
+    /** A snapshot of other instances, which no member probes. */
+    ServiceSnapshot with(ServiceSummary other, List<LiveInstance> others) {
+        return new ServiceSnapshot(other, others, false, cache);
+    }
+
+    /** Whether any instance gets traffic, if only because the service is protected. */
+    public boolean hasServing() {
+        return instances.stream().anyMatch(this::isServing);
+    }
+
     public String name() {
         return summary.getService();
     }
@@ -51,7 +61,7 @@ public final class ServiceSnapshot {
     }
 
     /** The policy; the default one if none was set. */
-    ServicePolicy policy() {
+    public ServicePolicy policy() {
         return summary.getPolicy();
     }
 
@@ -59,7 +69,7 @@ public final class ServiceSnapshot {
         return summary;
     }
 
-    boolean isProtected() {
+    public boolean isProtected() {
         return summary.getProtected();
     }
 
@@ -67,8 +77,7 @@ public final class ServiceSnapshot {
         return summary.getLastChangeRevision();
     }
 
-    @Nullable
-    LiveInstance find(InstanceKey key) {
+    public @Nullable LiveInstance find(InstanceKey key) {
         int index = indexOf(instances, key);
         return index < 0 ? null : instances.get(index);
     }
@@ -113,7 +122,8 @@ public final class ServiceSnapshot {
                     allServe
                             ? all
                             : Lists.transform(
-                                    instances.stream().filter(this::isServing).toList(), LiveInstance::state));
+                                    instances.stream().filter(this::isServing).toList(), LiveInstance::state),
+                    summary.getFailover());
             if (cache.tryAcquire(knownBytes())) {
                 known = made;
             }
@@ -141,6 +151,9 @@ public final class ServiceSnapshot {
                 .setLastChangeRevision(lastChange());
         if (summary.hasPolicy()) {
             responseBuilder.setPolicy(policy());
+        }
+        if (summary.hasFailover()) {
+            responseBuilder.setFailover(summary.getFailover());
         }
         return responseBuilder;
     }

@@ -73,7 +73,7 @@ public final class ServiceVersion {
      * Calls the action for each instance that is not the same object in both lists, which are sorted by key. Its
      * arguments are the old and the new state, of which one can be null.
      */
-    static void forEachDifference(
+    public static void forEachDifference(
             List<LiveInstance> before,
             List<LiveInstance> after,
             BiConsumer<@Nullable LiveInstance, @Nullable LiveInstance> action) {

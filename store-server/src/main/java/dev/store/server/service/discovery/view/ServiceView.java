@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery.view;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.ServiceSummary;
@@ -12,6 +13,7 @@ import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.records.ViewMemory;
+import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.discovery.request.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,14 +21,13 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,72 +60,7 @@ public final class ServiceView implements RecordView {
     private OverrideTable loadingOverrides = overrides;
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
-    private volatile Map<String, Published> published = new ConcurrentHashMap<>();
-
-    /**
-     * The snapshots of one namespace. The snapshot of the node records is kept separately, so that it appears in no
-     * list of services.
-     */
-    private static final class Published {
-        private final ConcurrentSkipListMap<String, ServiceSnapshot> services = new ConcurrentSkipListMap<>();
-        private final InstanceIndex index = new InstanceIndex();
-        private volatile @Nullable ServiceSnapshot nodes;
-
-        /** The names of the services that have instances. */
-        private final NavigableSet<String> populated = new ConcurrentSkipListSet<>();
-
-        /** The revision of the record of each unused service. */
-        private final Map<String, Long> unused = new ConcurrentHashMap<>();
-
-        /** No service that the view does not have has changed after this revision. */
-        private volatile long absentRevision;
-
-        /** The last change of any service. It is set after the snapshots, so a reader that reads it first misses no change. */
-        private volatile long revision;
-
-        Published(long revision) {
-            this.absentRevision = revision;
-            this.revision = revision;
-        }
-
-        void trackUse(ServiceRecords service) {
-            ServiceSnapshot snapshot = get(service.name());
-            if (snapshot != null && service.isUnused()) {
-                unused.put(service.name(), service.serviceRevision());
-            } else {
-                unused.remove(service.name());
-            }
-            if (snapshot == null || snapshot.instances().isEmpty()) {
-                populated.remove(service.name());
-            } else if (!service.name().equals(Instances.NODES)) {
-                populated.add(service.name());
-            }
-        }
-
-        @Nullable
-        ServiceSnapshot get(String name) {
-            return name.equals(Instances.NODES) ? nodes : services.get(name);
-        }
-
-        /** @param redefined the instances of the service whose definition has changed */
-        void set(String name, @Nullable ServiceSnapshot snapshot, Set<InstanceKey> redefined) {
-            ServiceSnapshot before = get(name);
-            if (name.equals(Instances.NODES)) {
-                nodes = snapshot;
-            } else if (snapshot == null) {
-                services.remove(name);
-            } else {
-                services.put(snapshot.name(), snapshot);
-            }
-            if (before != null) {
-                before.evict();
-            }
-            index.service(name, snapshot != null);
-            for (InstanceKey key : redefined) {
-                index.replace(before == null ? null : before.find(key), snapshot == null ? null : snapshot.find(key));
-            }
-        }
-    }
+    private volatile Map<String, PublishedServices> published = new ConcurrentHashMap<>();
 
     public ServiceView(ServiceDirectory.ChangeListener... listeners) {
         this.listeners.addAll(List.of(listeners));
@@ -137,8 +73,48 @@ public final class ServiceView implements RecordView {
 
     /** The current snapshot of a service; null if it is unknown. */
     public @Nullable ServiceSnapshot service(String namespace, String service) {
-        Published services = published.get(namespace);
+        PublishedServices services = published.get(namespace);
         return services == null ? null : services.get(service);
+    }
+
+    /** Like {@link #service}, but with the instances of the target while the service fails over. */
+    public @Nullable ServiceSnapshot forCallers(String namespace, String service) {
+        PublishedServices visible = published.get(namespace);
+        if (visible == null) {
+            return null;
+        }
+        ServiceSnapshot failingOver = visible.regional.forCallers(service);
+        return failingOver == null ? visible.get(service) : failingOver;
+    }
+
+    /** Like {@link #service}, but the name can also be that of a {@linkplain RegionNames#copy copy}. */
+    public @Nullable ServiceSnapshot stored(String namespace, String name) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? null : visible.stored(name);
+    }
+
+    /** A live view of the services that are copied from a region. Names that differ only in letter case are neighbors. */
+    public NavigableMap<String, ServiceSnapshot> copies(String namespace, String region) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? RegionalServices.none() : visible.regional.copies(region);
+    }
+
+    /** A live view of the regions from which a namespace has copies. */
+    public Set<String> copiedRegions(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? Set.of() : visible.regional.regions();
+    }
+
+    /** See {@link ServiceDirectory#withFailover}. */
+    public Set<String> withFailover(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? Set.of() : visible.regional.withFailover();
+    }
+
+    /** A live view of the names of the services that fail over. */
+    Set<String> failingOver(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? Set.of() : visible.regional.failingOver();
     }
 
     /** The current state of an instance; null if it is not registered. */
@@ -149,31 +125,31 @@ public final class ServiceView implements RecordView {
 
     /** A live view of all services in a namespace, sorted by name. */
     public NavigableMap<String, ServiceSnapshot> services(String namespace) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null ? new ConcurrentSkipListMap<>() : visible.services;
     }
 
     /** A live view of the sorted names of the services that have instances. */
     Set<String> populated(String namespace) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null ? Set.of() : visible.populated;
     }
 
     /** A live view of the services with neither an instance nor a policy, each with the revision of its record. */
     public Map<String, Long> unused(String namespace) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null ? Map.of() : visible.unused;
     }
 
     /** See {@link ServiceDirectory#revision}. */
-    long revision(String namespace) {
-        Published visible = published.get(namespace);
+    public long revision(String namespace) {
+        PublishedServices visible = published.get(namespace);
         return visible == null ? absentRevision : visible.revision;
     }
 
     /** See {@link ServiceDirectory#absentRevision}. */
     long absentRevision(String namespace) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null ? absentRevision : visible.absentRevision;
     }
 
@@ -186,7 +162,7 @@ public final class ServiceView implements RecordView {
 
     /** The instances that the index has under a name. */
     public List<LiveInstance> find(String namespace, InstanceIndex.By by, String name) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null
                 ? List.of()
                 : visible.index.find(by, name).stream()
@@ -196,7 +172,7 @@ public final class ServiceView implements RecordView {
 
     /** The names of the known services that equal this name if letter case is ignored. */
     List<String> spellings(String namespace, String service) {
-        Published visible = published.get(namespace);
+        PublishedServices visible = published.get(namespace);
         return visible == null
                 ? List.of()
                 : visible.index
@@ -226,12 +202,12 @@ public final class ServiceView implements RecordView {
     }
 
     private void clearCache() {
-        for (String namespace : namespaces()) {
-            for (ServiceSnapshot service : servicesAndNodes(namespace)) {
-                service.evict();
-                service.instances().forEach(LiveInstance::evict);
-            }
-        }
+        published.forEach((namespace, visible) -> Stream.concat(
+                        Streams.stream(servicesAndNodes(namespace)), visible.regional.snapshots())
+                .forEach(service -> {
+                    service.evict();
+                    service.instances().forEach(LiveInstance::evict);
+                }));
     }
 
     /** Reports the number of services, and of instances by status. */
@@ -239,7 +215,7 @@ public final class ServiceView implements RecordView {
         long services = 0;
         long protectedOnes = 0;
         long[] instances = new long[4];
-        for (Published each : published.values()) {
+        for (PublishedServices each : published.values()) {
             for (ServiceSnapshot service : each.services.values()) {
                 ServiceSummary summary = service.summary();
                 services++;
@@ -281,14 +257,17 @@ public final class ServiceView implements RecordView {
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
         return switch (kind) {
             case INSTANCE -> {
-                LiveInstance before = find(namespace, InstanceKey.of(put.getKey()));
+                InstanceKey key = InstanceKey.of(put.getKey());
+                ServiceSnapshot service = stored(namespace, key.service());
+                LiveInstance before =
+                        service == null ? null : service.find(new InstanceKey(service.name(), key.node(), key.id()));
                 yield before == null
                         || before.instance().getSerializedSize() + SLACK_BYTES
                                 < put.getValue().size();
             }
             case SERVICE -> {
                 String name = RecordKey.parts(put.getKey(), 1).get(0);
-                yield service(namespace, name) == null || unused(namespace).containsKey(name);
+                yield stored(namespace, name) == null || unused(namespace).containsKey(name);
             }
             default -> false;
         };
@@ -318,21 +297,23 @@ public final class ServiceView implements RecordView {
         overrides = loadingOverrides;
         loading = new HashMap<>();
         heldBytes = 0;
-        Map<String, Published> fresh = new ConcurrentHashMap<>();
+        Map<String, PublishedServices> fresh = new ConcurrentHashMap<>();
         records.forEach((namespace, services) -> {
-            Published visible = new Published(revision);
+            PublishedServices visible = new PublishedServices(revision);
             // Nodes come first, because instances inherit their state.
-            services.values().stream()
-                    .sorted(Comparator.comparing(service -> !service.name().equals(Instances.NODES)))
+            services.entrySet().stream()
+                    .sorted(Comparator.comparing(service -> !service.getKey().equals(Instances.NODES)))
                     .forEach(service -> {
-                        ServiceSnapshot snapshot = service.snapshot(revision, visible.nodes);
-                        heldBytes += service.sizeBytes();
+                        ServiceSnapshot snapshot = visible.build(service.getKey(), service.getValue(), revision);
+                        heldBytes += service.getValue().sizeBytes();
                         if (snapshot != null) {
-                            visible.set(service.name(), snapshot, Set.of());
-                            visible.trackUse(service);
+                            visible.set(service.getKey(), service.getValue(), snapshot, Set.of());
+                        }
+                        if (snapshot != null && !RegionNames.isCopy(service.getKey())) {
                             snapshot.instances().forEach(live -> visible.index.replace(null, live));
                         }
                     });
+            visible.services.keySet().forEach(name -> visible.regional.refresh(name, visible::stored, 0));
             fresh.put(namespace, visible);
         });
         memory.setHeldBytes(heldBytes + overrides.sizeBytes());
@@ -362,7 +343,7 @@ public final class ServiceView implements RecordView {
     }
 
     private void publish(String namespace, List<RecordChange> changes, long revision) {
-        Published visible = published.computeIfAbsent(namespace, key -> new Published(absentRevision));
+        PublishedServices visible = published.computeIfAbsent(namespace, key -> new PublishedServices(absentRevision));
         // Each changed service, with those of its instances whose definition or node has changed.
         Map<String, Set<InstanceKey>> changed = new LinkedHashMap<>();
         for (RecordChange change : changes) {
@@ -388,36 +369,52 @@ public final class ServiceView implements RecordView {
                 publish(namespace, visible, service, keys, revision);
             }
         });
+        Set<String> affected = refreshFailovers(namespace, visible, changed.keySet(), revision);
         visible.revision = revision;
-        if (visible.services.isEmpty() && visible.nodes == null) {
+        if (visible.isEmpty()) {
             absentRevision = revision;
             published.remove(namespace);
             records.remove(namespace);
         }
-        listeners.forEach(listener -> listener.changed(namespace, changed.keySet()));
+        listeners.forEach(listener -> listener.changed(namespace, affected));
     }
 
-    private void publish(String namespace, Published visible, String name, Set<InstanceKey> keys, long revision) {
+    /** Returns the changed names, and the services that fail over to one of them. */
+    private Set<String> refreshFailovers(
+            String namespace, PublishedServices visible, Set<String> changed, long revision) {
+        Set<String> affected = new LinkedHashSet<>(changed);
+        changed.forEach(name -> affected.addAll(visible.regional.users(name)));
+        for (String name : affected) {
+            ServiceSnapshot replaced = visible.regional.refresh(name, visible::stored, revision);
+            if (replaced != null) {
+                history.add(namespace, replaced.version(), 0);
+            }
+        }
+        return affected;
+    }
+
+    private void publish(
+            String namespace, PublishedServices visible, String name, Set<InstanceKey> keys, long revision) {
         Map<String, ServiceRecords> services = records.getOrDefault(namespace, Map.of());
         ServiceRecords service = services.get(name);
-        if (service != null && !name.equals(Instances.NODES)) {
+        if (service == null) {
+            return;
+        }
+        if (!name.equals(Instances.NODES) && !RegionNames.isCopy(name)) {
             keys.forEach(key -> service.nodeChanged(key, revision));
         }
-        heldBytes -= service == null ? 0 : service.sizeBytes();
-        ServiceSnapshot snapshot = service == null ? null : service.snapshot(revision, visible.nodes);
-        heldBytes += service == null ? 0 : service.sizeBytes();
-        ServiceSnapshot replaced = visible.get(name);
+        heldBytes -= service.sizeBytes();
+        ServiceSnapshot snapshot = visible.build(name, service, revision);
+        heldBytes += service.sizeBytes();
+        ServiceSnapshot replaced = visible.stored(name);
         if (replaced != null) {
-            history.add(namespace, replaced.version(), service == null ? 0 : service.replacedBytes());
+            history.add(namespace, replaced.version(), service.replacedBytes());
         }
         if (snapshot == null) {
             visible.absentRevision = revision;
             services.remove(name);
         }
-        visible.set(name, snapshot, keys);
-        if (service != null) {
-            visible.trackUse(service);
-        }
+        visible.set(name, service, snapshot, keys);
     }
 
     private ServiceRecords records(Map<String, Map<String, ServiceRecords>> all, String namespace, ByteString key) {
@@ -425,7 +422,7 @@ public final class ServiceView implements RecordView {
                 .computeIfAbsent(
                         RecordKey.parts(key, 1).get(0),
                         name -> new ServiceRecords(
-                                name,
+                                RegionNames.isCopy(name) ? RegionNames.serviceOf(name) : name,
                                 cache,
                                 records.getOrDefault(namespace, Map.of()).get(name)));
     }

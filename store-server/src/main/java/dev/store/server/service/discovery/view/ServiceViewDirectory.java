@@ -1,6 +1,7 @@
 package dev.store.server.service.discovery.view;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.store.api.v1.InstanceRef;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedInstance;
@@ -12,12 +13,37 @@ import java.util.NavigableSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Exposes the service view to other modules. */
-public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory {
+/**
+ * Exposes the service view to other modules.
+ *
+ * @param failsOver whether it shows the services as their callers get them
+ */
+public record ServiceViewDirectory(ServiceView view, boolean failsOver) implements ServiceDirectory {
+
+    /** The local services. */
+    public ServiceViewDirectory(ServiceView view) {
+        this(view, false);
+    }
+
+    @Override
+    public ServiceDirectory forCallers() {
+        return new ServiceViewDirectory(view, true);
+    }
+
+    @Override
+    public ServiceDirectory ofRegion(String region) {
+        return new CopyDirectory(view, region);
+    }
+
+    @Override
+    public Set<String> withFailover(String namespace) {
+        return view.withFailover(namespace);
+    }
+
     @Override
     public @Nullable ResolvedService service(String namespace, String name) {
-        ServiceSnapshot service = name.equals(Instances.NODES) ? null : view.service(namespace, name);
-        return service == null ? null : service.known();
+        ServiceSnapshot service = failsOver ? view.forCallers(namespace, name) : view.service(namespace, name);
+        return service == null || name.equals(Instances.NODES) ? null : service.known();
     }
 
     @Override
@@ -76,7 +102,9 @@ public record ServiceViewDirectory(ServiceView view) implements ServiceDirectory
 
     @Override
     public Set<String> populated(String namespace) {
-        return view.populated(namespace);
+        return failsOver
+                ? Sets.union(view.populated(namespace), view.failingOver(namespace))
+                : view.populated(namespace);
     }
 
     @Override

@@ -1,0 +1,87 @@
+package dev.store.cli.regions;
+
+import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionStatusRequest;
+import dev.store.api.v1.RegionStatusResponse;
+import dev.store.cli.call.BlockingClient;
+import dev.store.cli.call.RegionMethods;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.Context;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.print.Json;
+import dev.store.cli.print.Table;
+import dev.store.cli.print.Text;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** The {@code store region status} command: show the links, the age of each copy, and the services that fail over. */
+@Command(
+        name = "status",
+        header = "Show the links, the age of each copy, and the services that fail over.",
+        description =
+                "A copy has every write that its source acknowledged more than AGE ago. The exit code is 1 if a copy is"
+                        + " not fresh or paused.")
+public final class RegionStatus extends CallCommand {
+
+    RegionStatus(Context context) {
+        super(context);
+    }
+
+    public static RegionStatusResponse query(BlockingClient client) {
+        return client.unary(RegionMethods.status(), RegionStatusRequest.getDefaultInstance());
+    }
+
+    @Override
+    protected int run(BlockingClient client) throws IOException {
+        RegionStatusResponse status = query(client);
+        print(this, status);
+        return status.getImportsList().stream()
+                        .flatMap(one -> RegionText.parts(one).stream())
+                        .allMatch(RegionText::isWell)
+                ? ExitCode.OK
+                : ExitCode.NO;
+    }
+
+    /** Prints the status in the command's format. */
+    public static void print(CallCommand command, RegionStatusResponse status) throws IOException {
+        Context context = command.context;
+        if (command.json()) {
+            context.println(
+                    RegionText.write(new Json().object(), status).endObject().take());
+            return;
+        }
+        context.println(
+                status.getRegion().isEmpty() ? "this cluster has no cluster.region" : "region " + status.getRegion());
+        for (RegionLink link : status.getLinksList()) {
+            context.println(Text.escapeControls("link to " + link.getRegion() + ": "
+                    + String.join(",", link.getEndpointsList())
+                    + (link.getCredential().isEmpty() ? ", without TLS" : ", credential " + link.getCredential())));
+        }
+        Table copies = new Table(5, "FROM", "NAMESPACE", "PART", "STATE", "AGE", "SELECTION");
+        RegionText.copies(status)
+                .forEach(copy -> copies.row(
+                        copy.of().getRegion(),
+                        copy.of().getNamespace(),
+                        copy.part(),
+                        copy.state(),
+                        copy.age(),
+                        copy.selection()));
+        Table failovers = new Table(3, "NAMESPACE", "SERVICE", "CALLERS", "TARGETS");
+        status.getFailoversList()
+                .forEach(service -> failovers.row(
+                        service.getNamespace(),
+                        service.getService(),
+                        service.hasActive() ? service.getActive().getTarget() : "local",
+                        String.join(",", service.getTargetsList())));
+        for (Table table : List.of(copies, failovers)) {
+            if (!table.isEmpty()) {
+                context.println("");
+                context.print(table);
+            }
+        }
+        for (String note : RegionText.notes(status)) {
+            context.println(note.replaceAll("\\p{Cc}", "?"));
+        }
+    }
+}

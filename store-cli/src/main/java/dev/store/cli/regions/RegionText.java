@@ -1,0 +1,164 @@
+package dev.store.cli.regions;
+
+import dev.store.api.v1.CopyDifferences;
+import dev.store.api.v1.CopyStatus;
+import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.RegionImport;
+import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionStatusResponse;
+import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the status of regions and the differences of copies, for these commands, {@code store status} and {@code store doctor}. */
+public final class RegionText {
+
+    private static final int MAX_NAMED = 50;
+
+    /** One part of an import. */
+    public record Copy(RegionImport of, String part, CopyStatus status, String selection) {
+
+        public String name() {
+            return part + " of namespace " + of.getNamespace() + " from " + of.getRegion();
+        }
+
+        public String state() {
+            return status.getState().name().substring("STATE_".length()).toLowerCase(Locale.ROOT);
+        }
+
+        public String age() {
+            return status.hasAgeMs() ? Text.duration(Math.max(1_000, status.getAgeMs() + 999)) : "-";
+        }
+    }
+
+    private RegionText() {}
+
+    public static List<Copy> copies(RegionStatusResponse status) {
+        List<Copy> copies = new ArrayList<>();
+        for (RegionImport one : status.getImportsList()) {
+            RegionSelection selection = one.getSelection();
+            if (one.hasServices()) {
+                copies.add(new Copy(one, "services", one.getServices(), String.join(",", selection.getServicesList())));
+            }
+            if (one.hasConfiguration()) {
+                String groups = selection.getGroupsList().stream()
+                        .map(group -> group + (selection.getSecretGroupsList().contains(group) ? "+secrets" : ""))
+                        .collect(Collectors.joining(","));
+                copies.add(new Copy(one, "configuration", one.getConfiguration(), groups));
+            }
+        }
+        return copies;
+    }
+
+    static List<CopyStatus> parts(RegionImport one) {
+        return Stream.of(one.getServices(), one.getConfiguration())
+                .filter(copy -> copy.getState() != CopyStatus.State.STATE_UNSPECIFIED)
+                .toList();
+    }
+
+    static boolean isWell(CopyStatus copy) {
+        return copy.getState() == CopyStatus.State.STATE_FRESH || copy.getState() == CopyStatus.State.STATE_PAUSED;
+    }
+
+    /** What an operator should look at, apart from the states of the copies and the active failovers. */
+    public static List<String> notes(RegionStatusResponse status) {
+        List<String> notes = new ArrayList<>();
+        for (Copy copy : copies(status)) {
+            if (!copy.status.getError().isEmpty()) {
+                notes.add(copy.name() + ": " + copy.status.getError());
+            }
+            copy.status
+                    .getKeptList()
+                    .forEach(kept -> notes.add(copy.name() + ": " + kept + "; it is kept until `store region resume "
+                            + copy.of.getRegion() + " --accept`"));
+        }
+        if (status.getEvacuated()) {
+            notes.add("this region is evacuated; services that stay here for lack of a failover policy: "
+                    + status.getWithoutFailover());
+        }
+        for (FailoverStatus service : status.getFailoversList()) {
+            String namespace = "namespace " + service.getNamespace() + ": ";
+            service.getProblemsList().forEach(problem -> notes.add(namespace + problem));
+            if (service.getNotEvacuated()) {
+                notes.add(namespace + service.getService()
+                        + " is not evacuated, because no fresh region has healthy instances of it");
+            }
+        }
+        return notes;
+    }
+
+    /** Adds the fields of the status to an object. */
+    public static Json write(Json json, RegionStatusResponse status) {
+        json.field("region", status.getRegion())
+                .field("evacuated", status.getEvacuated())
+                .array("links");
+        for (RegionLink link : status.getLinksList()) {
+            json.object()
+                    .field("region", link.getRegion())
+                    .field("credential", link.getCredential())
+                    .field("history", link.getHistory());
+            strings(json, "endpoints", link.getEndpointsList()).endObject();
+        }
+        json.endArray().array("copies");
+        for (Copy copy : copies(status)) {
+            json.object()
+                    .field("region", copy.of.getRegion())
+                    .field("namespace", copy.of.getNamespace())
+                    .field("part", copy.part)
+                    .field("selection", copy.selection)
+                    .field("state", copy.state())
+                    .field("error", copy.status.getError());
+            if (copy.status.hasAgeMs()) {
+                json.field("age_ms", copy.status.getAgeMs());
+            }
+            strings(json, "kept", copy.status.getKeptList()).endObject();
+        }
+        json.endArray().array("failovers");
+        for (FailoverStatus service : status.getFailoversList()) {
+            json.object()
+                    .field("namespace", service.getNamespace())
+                    .field("service", service.getService())
+                    .field("active", service.getActive().getTarget())
+                    .field("not_evacuated", service.getNotEvacuated());
+            strings(strings(json, "targets", service.getTargetsList()), "problems", service.getProblemsList())
+                    .endObject();
+        }
+        return json.endArray();
+    }
+
+    static Json write(Json json, CopyDifferences differences) {
+        json.field("services", differences.getServices())
+                .field("instances", differences.getInstances())
+                .field("creations", differences.getCreations())
+                .field("replacements", differences.getReplacements())
+                .field("deletions", differences.getDeletions())
+                .field("withheld", differences.getWithheld());
+        return strings(
+                strings(json, "replaced", differences.getReplacedList()), "deleted", differences.getDeletedList());
+    }
+
+    private static Json strings(Json json, String name, List<String> values) {
+        json.array(name);
+        values.forEach(json::element);
+        return json.endArray();
+    }
+
+    static List<String> lines(CopyDifferences differences) {
+        List<String> lines = new ArrayList<>();
+        differences.getReplacedList().stream().limit(MAX_NAMED).forEach(name -> lines.add("replace " + name));
+        differences.getDeletedList().stream().limit(MAX_NAMED).forEach(name -> lines.add("delete  " + name));
+        lines.add(Text.count(differences.getServices(), "service", "services") + " with "
+                + Text.count(differences.getInstances(), "instance", "instances") + "; entries: "
+                + differences.getCreations()
+                + " new, " + differences.getReplacements() + " replaced, " + differences.getDeletions() + " deleted");
+        if (differences.getWithheld() > 0) {
+            lines.add("not copied without --secrets: " + Text.count(differences.getWithheld(), "secret", "secrets"));
+        }
+        return lines;
+    }
+}

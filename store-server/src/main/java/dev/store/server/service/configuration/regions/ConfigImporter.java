@@ -1,0 +1,209 @@
+package dev.store.server.service.configuration.regions;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.Message;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.plan.PlanSource;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigOrigin;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.KnownCopy;
+import dev.store.api.v1.RegionExportResponse;
+import dev.store.server.core.quota.Quotas;
+import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.ImportFence;
+import dev.store.server.service.configuration.publish.ConfigContext;
+import dev.store.server.service.configuration.request.ConfigRequests;
+import dev.store.server.service.configuration.request.EntryName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Collects the changes of another region's groups, and releases them at the end of a round. A group whose changes this cluster refuses is
+ * held as a whole, and tried again, while the others go on.
+ */
+final class ConfigImporter implements CopiedData.Importer {
+
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final int MAX_KEPT = 100;
+
+    /** A round with more content than this is released in several parts. */
+    private static final long MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+    private final ConfigContext context;
+    private final ImportFence fence;
+    private final CopyRelease release;
+    private final String namespace;
+
+    // The changes that are not released yet.
+    private final Map<EntryName, ConfigEntry> entries = new TreeMap<>();
+    private final Map<EntryName, ConfigSchema> schemas = new TreeMap<>();
+
+    private final Set<String> reviewedGroups = new HashSet<>();
+
+    /** The entries that the source no longer provides, and why. */
+    private final Map<EntryName, String> kept = new TreeMap<>();
+
+    private String held = "";
+    private boolean changed;
+    private long triedAt;
+    private long triedNanos;
+
+    ConfigImporter(ConfigContext context, Quotas quotas, ImportFence fence) {
+        this.context = context;
+        this.fence = fence;
+        this.namespace = fence.id().namespace();
+        this.release = new CopyRelease(context, quotas, fence, reviewedGroups);
+    }
+
+    @Override
+    public List<KnownCopy> known() {
+        GroupStates local =
+                GroupStates.of(context.view(), namespace, fence.selection().getGroupsList());
+        List<KnownCopy> known = new ArrayList<>();
+        local.entries()
+                .forEach((name, entry) -> known.add(KnownCopy.newBuilder()
+                        .setName(name.toString())
+                        .setVersion(
+                                fence.isAccepted(name.group())
+                                        ? 0
+                                        : entry.getOrigin().getRevision())
+                        .build()));
+        local.schemas()
+                .forEach((name, schema) -> known.add(KnownCopy.newBuilder()
+                        .setName(PlanSource.name(schema))
+                        .setSchema(true)
+                        .setVersion(GroupStates.checksum(schema))
+                        .build()));
+        return known;
+    }
+
+    @Override
+    public void apply(RegionExportResponse response) {
+        for (ConfigEntry entry : response.getEntriesList()) {
+            EntryName name = selected(entry.getKey());
+            if (entry.getMasked()) {
+                keep(name, "is now a secret there, which the import does not copy");
+            } else {
+                kept.remove(name);
+                entries.put(name, entry);
+            }
+        }
+        response.getAbsentList().forEach(key -> keep(selected(key), "is missing there, without a recorded deletion"));
+        for (ConfigSchema schema : response.getSchemasList()) {
+            ConfigKey key = ConfigKey.newBuilder()
+                    .setGroup(schema.getGroup())
+                    .setName(schema.getName())
+                    .build();
+            schemas.put(selected(key), schema);
+            reviewedGroups.remove(schema.getGroup());
+        }
+        reviewedGroups.addAll(response.getReviewedGroupsList());
+        if (response.getMore() && pendingBytes() > MAX_PENDING_BYTES) {
+            release();
+        }
+        if (!held.isEmpty() && pendingBytes() > 2 * MAX_PENDING_BYTES) {
+            throw new StoreException(ErrorCode.LINK_FAILED, held);
+        }
+    }
+
+    private EntryName selected(ConfigKey key) {
+        if (!fence.selection().getGroupsList().contains(key.getGroup())) {
+            throw new StoreException(ErrorCode.LINK_FAILED, "the source sent a group that is not selected");
+        }
+        changed = true;
+        return ConfigRequests.entryOrGroup(namespace, key.getGroup(), key.getName());
+    }
+
+    /** Absence is not deletion, unless an operator has seen it and agreed. */
+    private void keep(EntryName name, String reason) {
+        entries.remove(name);
+        if (fence.isAccepted(name.group())) {
+            ConfigOrigin origin =
+                    ConfigOrigin.newBuilder().setRegion(fence.id().region()).build();
+            entries.put(
+                    name,
+                    ConfigEntry.newBuilder()
+                            .setKey(name.toKey())
+                            .setDeleted(true)
+                            .setOrigin(origin)
+                            .build());
+        } else if (context.view().entry(name) != null) {
+            kept.put(name, reason);
+        }
+    }
+
+    private long pendingBytes() {
+        return Stream.<Message>concat(entries.values().stream(), schemas.values().stream())
+                .mapToLong(Message::getSerializedSize)
+                .sum();
+    }
+
+    @Override
+    public String finishRound() {
+        boolean mayPass =
+                GroupStates.revision(context.view()) != triedAt || System.nanoTime() - triedNanos > RETRY_NANOS;
+        if (changed || (!held.isEmpty() && mayPass)) {
+            release();
+        }
+        return held;
+    }
+
+    /** Groups go together if they can, because one publication may have changed several. */
+    private void release() {
+        changed = false;
+        triedAt = GroupStates.revision(context.view());
+        // A schema has no recorded deletion, so it stays as long as entries of its group are merely absent.
+        Set<String> doubtful = kept.keySet().stream().map(EntryName::group).collect(Collectors.toSet());
+        schemas.values().removeIf(schema -> schema.getSchema().isEmpty() && doubtful.contains(schema.getGroup()));
+        Set<String> groups = Stream.concat(entries.keySet().stream(), schemas.keySet().stream())
+                .map(EntryName::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+        held = "";
+        if (!groups.isEmpty() && !release(groups) && groups.size() > 1) {
+            while (groups.removeIf(group -> release(Set.of(group)))) {
+                held = "";
+            }
+        }
+        triedNanos = System.nanoTime();
+    }
+
+    private boolean release(Set<String> groups) {
+        Map<EntryName, ConfigEntry> someEntries = Maps.filterKeys(entries, name -> groups.contains(name.group()));
+        Map<EntryName, ConfigSchema> someSchemas = Maps.filterKeys(schemas, name -> groups.contains(name.group()));
+        try {
+            release.write(someEntries, someSchemas);
+        } catch (StoreException | CompletionException e) {
+            StoreException error = GrpcErrors.fromGrpc(e);
+            if (error.code().outcome() != ErrorCode.Outcome.DEFINITE) {
+                throw e;
+            }
+            changed |= error.code().retryable();
+            held = "group " + String.join(", ", groups) + " is held: " + error.getMessage();
+            return false;
+        }
+        someEntries.clear();
+        someSchemas.clear();
+        return true;
+    }
+
+    @Override
+    public List<String> kept() {
+        return kept.entrySet().stream()
+                .limit(MAX_KEPT)
+                .map(entry -> entry.getKey() + " " + entry.getValue())
+                .toList();
+    }
+}

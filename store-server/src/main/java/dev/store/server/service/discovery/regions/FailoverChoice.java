@@ -1,0 +1,53 @@
+package dev.store.server.service.discovery.regions;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Chooses where the callers of one service go. The empty name stands for the local instances.
+ *
+ * @param healthy the number of healthy local instances, counted up to {@code needed}
+ * @param serving whether any local instance gets calls, if only because the service is protected
+ * @param targets the targets that have healthy instances, in order of preference
+ */
+record FailoverChoice(int healthy, int needed, boolean serving, boolean evacuated, List<Target> targets) {
+
+    enum Trust {
+        /** The copy is fresh, or the target is a standby. */
+        GOOD,
+        /** A new leader has not heard from the region yet. */
+        UNKNOWN,
+        /** The copy is stale, or its region is evacuated. */
+        DOUBTFUL
+    }
+
+    record Target(String name, Trust trust) {}
+
+    String best(String current) {
+        if (healthy >= needed && !evacuated) {
+            return "";
+        }
+        Optional<Target> good =
+                targets.stream().filter(target -> target.trust == Trust.GOOD).findFirst();
+        if (good.isPresent()) {
+            return good.get().name;
+        }
+        // The target's Store may be down while its instances work, and the protected local ones are known to have
+        // failed.
+        if (isUsable(current) || (healthy == 0 && has(current, trust -> true))) {
+            return current;
+        }
+        // If this cluster reaches neither its instances nor the other region, the fault is probably its own.
+        return serving || targets.isEmpty() ? "" : targets.get(0).name;
+    }
+
+    /** Whether callers can stay with a target until a better one has lasted. */
+    boolean isUsable(String current) {
+        return has(current, trust -> trust != Trust.DOUBTFUL);
+    }
+
+    private boolean has(String name, Predicate<Trust> trust) {
+        return targets.stream().anyMatch(target -> target.name.equals(name) && trust.test(target.trust));
+    }
+}

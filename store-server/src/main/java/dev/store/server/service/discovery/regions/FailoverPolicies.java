@@ -1,0 +1,51 @@
+package dev.store.server.service.discovery.regions;
+
+import dev.store.server.core.regions.RegionLimits;
+import dev.store.api.Limits;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.server.core.records.FeatureLevelCheck;
+import dev.store.server.core.regions.FailoverTargets;
+import dev.store.server.core.regions.RegionNames;
+import dev.store.server.service.discovery.request.InstanceRequests;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Validates the failover fields of a service's policy. */
+public record FailoverPolicies(FailoverTargets targets, FeatureLevelCheck level) {
+
+    private static final long MAX_RETURN_MS = Duration.ofDays(1).toMillis();
+
+    /** Fails for an invalid policy, and otherwise completes with warnings about it. */
+    public CompletableFuture<List<String>> check(String namespace, String service, ServicePolicy policy) {
+        InstanceRequests.between("policy.failover", policy.getFailoverCount(), 0, RegionLimits.FAILOVER_TARGETS);
+        InstanceRequests.between(
+                "policy.failover_min_healthy", policy.getFailoverMinHealthy(), 0, Limits.SERVICE_INSTANCES);
+        InstanceRequests.between("policy.failover_return_ms", policy.getFailoverReturnMs(), 0, MAX_RETURN_MS);
+        InstanceRequests.between("policy.standby_for", policy.getStandbyForCount(), 0, RegionLimits.STANDBY_USERS);
+        policy.getStandbyForList().forEach(name -> InstanceRequests.name("policy.standby_for", name));
+        Set<String> seen = new HashSet<>();
+        for (String target : policy.getFailoverList()) {
+            String standby = RegionNames.standby(target);
+            boolean itself = standby == null
+                    ? RegionNames.region("policy.failover", target)
+                            .equals(targets.regions().own())
+                    : InstanceRequests.name("policy.failover", standby).equals(service);
+            if (itself || !seen.add(target)) {
+                throw InstanceRequests.invalid(
+                        "policy.failover",
+                        InstanceRequests.quote(target),
+                        "other regions and services, each at most once");
+            }
+        }
+        if (policy.getFailoverCount() == 0 && policy.getStandbyForCount() == 0) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return level.isReached().thenApply(reached -> {
+            level.require("failover");
+            return targets.problems(namespace, service, policy);
+        });
+    }
+}

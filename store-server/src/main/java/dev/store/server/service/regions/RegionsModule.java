@@ -1,0 +1,198 @@
+package dev.store.server.service.regions;
+
+import com.google.protobuf.Message;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.RegionDescribeRequest;
+import dev.store.api.v1.RegionDetachRequest;
+import dev.store.api.v1.RegionExportRequest;
+import dev.store.api.v1.RegionImportRequest;
+import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionsGrpc;
+import dev.store.raft.Caller;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.core.admission.WorkClass;
+import dev.store.server.core.auth.MethodPermission;
+import dev.store.server.core.grpc.ServiceMethods;
+import dev.store.server.core.metrics.MetricsCollector;
+import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.ServerContext;
+import dev.store.server.core.module.ServerModule;
+import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.records.FeatureLevelCheck;
+import dev.store.server.core.records.RecordView;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.CopyProgress;
+import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionView;
+import io.grpc.ServerServiceDefinition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The server module for links between regions, which serves {@code store.v1.Regions}. */
+public final class RegionsModule implements ServerModule {
+
+    private static final Duration CREDENTIAL_CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private final RegionView regions;
+    private final CopyProgress progress;
+    private final ServiceDirectory services;
+    private final Supplier<Map<ImportId.Part, CopiedData>> parts;
+
+    // An operator's call waits for another region, and an export must not wait for it.
+    private final ReadPool operators = new ReadPool(4, 32);
+    private final ReadPool exporters = new ReadPool(2, 4_096);
+
+    private @Nullable Imports imports;
+    private volatile @Nullable RegionReport report;
+
+    /** A follower's missing credential would otherwise show only when it becomes the leader. */
+    private volatile List<String> setUpProblems = List.of();
+
+    /** @param parts is called when the modules that own the data are open */
+    public RegionsModule(
+            RegionView regions,
+            CopyProgress progress,
+            ServiceDirectory services,
+            Supplier<Map<ImportId.Part, CopiedData>> parts) {
+        this.regions = regions;
+        this.progress = progress;
+        this.services = services;
+        this.parts = parts;
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(regions);
+    }
+
+    @Override
+    public void open(ServerContext server, Ports ports) {
+        RegionContext context = new RegionContext(
+                server,
+                regions,
+                progress,
+                parts.get(),
+                new FeatureLevelCheck(server.replica(), server.records(), FeatureLevel.REGIONS));
+        SourceClients sources = new SourceClients(server.settings().cluster().linkCredentials());
+        RegionReport opened = new RegionReport(context, services);
+        report = opened;
+        imports = new Imports(context, sources);
+        server.threads().every(Imports.INTERVAL, "imports", imports::tick);
+        server.threads().every(CREDENTIAL_CHECK_INTERVAL, "link credentials", () -> {
+            if (!regions.links().isEmpty() || !setUpProblems.isEmpty()) {
+                var unused = operators.submit(() -> setUpProblems = checkSetUp(sources));
+            }
+        });
+        server.statusReporter().reportRegions(opened::isUsed);
+        ports.grpc().addInternal(opened);
+        ports.grpc().add(bind(context, sources, opened));
+    }
+
+    private ServerServiceDefinition bind(RegionContext context, SourceClients sources, RegionReport status) {
+        ImportChanges changes = new ImportChanges(context, sources);
+        LinkChanges links = new LinkChanges(context, sources, changes);
+        Exports exports = new Exports(context, exporters);
+        MethodPermission<Message> manage =
+                MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
+        return new ServiceMethods(RegionsGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
+                .unary(
+                        RegionsGrpc.getStatusMethod(),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
+                        status::status)
+                .unary(RegionsGrpc.getSetLinkMethod(), manage, blocking(links::set))
+                .unary(RegionsGrpc.getRemoveLinkMethod(), manage, blocking(links::remove))
+                .unary(RegionsGrpc.getEvacuateMethod(), manage, blocking(links::evacuate))
+                .unary(RegionsGrpc.getImportMethod(), manage(RegionImportRequest::getSelection), blocking(changes::add))
+                .unary(
+                        RegionsGrpc.getDetachMethod(),
+                        manage(RegionDetachRequest::getSelection),
+                        blocking(changes::detach))
+                .unary(RegionsGrpc.getPauseMethod(), manage, blocking(changes::pause))
+                .unary(
+                        RegionsGrpc.getDescribeMethod(),
+                        Exports.permission(RegionDescribeRequest::getSelection),
+                        exports::describe)
+                .as(WorkClass.CHANGE)
+                .pipelined(
+                        RegionsGrpc.getExportMethod(),
+                        Exports.permission(RegionExportRequest::getSelection),
+                        1,
+                        exports::open)
+                .as(WorkClass.SUBSCRIPTION)
+                .bound();
+    }
+
+    private static <Q> MethodPermission<Q> manage(Function<Q, RegionSelection> selection) {
+        return MethodPermission.<Q>writes((permissions, caller, request) -> {
+                    permissions.require(
+                            RequiredPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE));
+                    Selections.permissions(
+                                    AccessAction.ACCESS_ACTION_MANAGE, caller.namespace(), selection.apply(request))
+                            .forEach(permissions::require);
+                })
+                .asAdminAction();
+    }
+
+    private <Q, A> ServiceMethods.UnaryHandler<Q, A> blocking(BiFunction<Caller, Q, A> handler) {
+        return (caller, request) -> operators.submit(() -> handler.apply(caller, request));
+    }
+
+    private List<String> checkSetUp(SourceClients sources) {
+        List<String> problems = new ArrayList<>();
+        if (regions.own().isEmpty() && !regions.links().isEmpty()) {
+            problems.add("the cluster has links to other regions, but cluster.region is not set");
+        }
+        for (RegionView.Stored<RegionLink> link : regions.links().values()) {
+            try {
+                if (!link.value().getCredential().isEmpty()) {
+                    sources.directory(link.value());
+                }
+            } catch (StoreException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return problems;
+    }
+
+    @Override
+    public void measure(MetricsCollector metrics) {
+        if (report != null) {
+            report.measure(metrics);
+        }
+    }
+
+    @Override
+    public List<String> problems() {
+        RegionReport opened = report;
+        return opened == null
+                ? List.of()
+                : Stream.concat(setUpProblems.stream(), opened.problems().stream())
+                        .toList();
+    }
+
+    @Override
+    public void stop() {
+        if (imports != null) {
+            imports.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+        operators.close();
+        exporters.close();
+    }
+}

@@ -1,0 +1,221 @@
+package dev.store.server.service.regions;
+
+import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.service.regions.Region.groups;
+import static dev.store.server.service.regions.Region.services;
+import static dev.store.server.service.regions.Region.yaml;
+import static dev.store.server.testing.TestCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.files.MasterKeyFile;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.CopyStatus;
+import dev.store.api.v1.Grant;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.RegionStatusRequest;
+import dev.store.api.v1.RegionsGrpc;
+import dev.store.api.v1.RemoveLinkRequest;
+import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.SetLinkRequest;
+import dev.store.api.v1.SetLinkResponse;
+import dev.store.server.testing.TestAccessControl;
+import dev.store.server.testing.TestCa;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests links while a region restarts, loses its leader, is rebuilt, or renews its credentials. */
+class LinkFailuresTest {
+
+    @TempDir
+    Path directory;
+
+    private Region region(String name, int size) throws IOException {
+        return new Region(directory.resolve(name), name, size, Map.of());
+    }
+
+    private static void fillAndImport(Region source, Region target) {
+        source.register("pay", "1", "10.2.0.1");
+        source.publish("shared/a", "a: 1");
+        target.linkTo(source);
+        target.importFrom(source, services("pay").addGroups("shared"));
+    }
+
+    private static void assertCopyIsWhole(Region source, Region target) {
+        assertThat(target.copied(source, "pay")).containsExactly("10.2.0.1");
+        assertThat(target.entries()).isEqualTo(Map.of("shared/a", "a: 1"));
+    }
+
+    /** hashicorp/consul-replicate#82; istio/istio#32102, Netflix/eureka#158 */
+    @Test
+    void aRegionRestartsWithItsCopiesAndItsFailoverWhileTheSourceIsDown() throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1)) {
+            fillAndImport(us, eu);
+            eu.policy("pay", ServicePolicy.newBuilder().addFailover("us"));
+            eu.awaitCalled("pay", "10.2.0.1");
+
+            us.cluster.node(0).stop();
+            eu.cluster.node(0).stop();
+            eu.cluster.restart(eu.cluster.node(0));
+            eu.cluster.awaitReady();
+            eu.awaitError(us, "cannot be read");
+
+            assertCopyIsWhole(us, eu);
+            assertThat(eu.addresses(eu.query("pay"))).containsExactly("10.2.0.1");
+            assertThat(eu.imported(us).getServices().getState()).isNotEqualTo(CopyStatus.State.STATE_FRESH);
+
+            us.cluster.restart(us.cluster.node(0));
+            eu.awaitCurrent(us);
+            assertCopyIsWhole(us, eu);
+            assertThat(eu.entry("shared/a").getVersion()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aRebuiltSourceChangesNothingUntilAnOperatorAcceptsIt() throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1);
+                Region rebuilt = new Region(directory.resolve("rebuilt"), "us", 1, Map.of())) {
+            fillAndImport(us, eu);
+            rebuilt.publish("shared/b", "b: 1");
+
+            us.door.redirect(rebuilt.port());
+            us.door.drop();
+            eu.awaitError(us, "was restored or rebuilt");
+            refused(ErrorCode.LINK_FAILED, () -> eu.linkTo(us));
+            refused(ErrorCode.LINK_FAILED, () -> eu.importFrom(us, groups("more")));
+            SetLinkResponse plan =
+                    eu.regions().setLink(Region.link("us").setDryRun(true).build());
+            assertThat(plan.getDifferences().getDeletedList()).containsExactly("default: shared/a");
+            assertCopyIsWhole(us, eu);
+
+            eu.regions().setLink(Region.link("us").setAccept(true).build());
+            eu.awaitCurrent(us);
+            assertThat(eu.entries()).isEqualTo(Map.of("shared/b", "b: 1"));
+            assertThat(eu.copied(us, "pay")).isEmpty();
+        }
+    }
+
+    /** hashicorp/consul#22868 */
+    @Test
+    void aNewLeaderGoesOnAndAConnectedButSilentLinkAges() throws IOException {
+        try (Region eu = region("eu", 3);
+                Region us = region("us", 1)) {
+            fillAndImport(us, eu);
+
+            eu.cluster.handLeadershipTo(eu.cluster.follower());
+            us.publish("shared/a", "a: 2");
+            eu.awaitCurrent(us);
+            assertThat(eu.entry("shared/a").getVersion()).isEqualTo(2);
+
+            us.door.hang(true);
+            var atFollower = RegionsGrpc.newBlockingStub(eu.cluster.follower().channel());
+            await(
+                    "an age that idle links never have",
+                    () -> atFollower
+                                    .status(RegionStatusRequest.getDefaultInstance())
+                                    .getImports(0)
+                                    .getServices()
+                                    .getAgeMs()
+                            > 6_000);
+            eu.publish("local/a", "a: 1");
+            us.door.hang(false);
+
+            refused(ErrorCode.LINK_FAILED, () -> eu.regions()
+                    .removeLink(RemoveLinkRequest.newBuilder().setRegion("us").build()));
+            eu.detach(us, groups("shared"));
+            eu.regions()
+                    .removeLink(RemoveLinkRequest.newBuilder().setRegion("us").build());
+            await("the removal of the copy", () -> catchThrowable(() -> eu.copied(us, "pay")) != null);
+            assertThat(eu.entries()).containsOnlyKeys("shared/a", "local/a");
+        }
+    }
+
+    /** istio/istio#61043 and #60612 */
+    @Test
+    void aNarrowRoleCopiesSecretsOnRequestAndItsTokenIsRenewedWithoutALoss() throws IOException {
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("node", "CN=node", List.of("n1.member.store"));
+        Path credential = Files.createDirectories(directory.resolve("links/us"));
+        Files.copy(directory.resolve("ca.crt"), credential.resolve("ca.pem"));
+        Files.writeString(credential.resolve("token"), TestAccessControl.secret("first"));
+        Map<String, String> source = ca.settings("node", "accept");
+        source.put("secrets.key-file", masterKey("us"));
+        Map<String, String> target = Map.of(
+                "cluster.link-credentials", directory.resolve("links").toString(), "secrets.key-file", masterKey("eu"));
+        try (Region eu = new Region(directory.resolve("eu"), "eu", 1, target);
+                Region us = new Region(directory.resolve("us"), "us", 1, source)) {
+            us.access = TestAccessControl.enforce(us.cluster.node(0))
+                    .role(
+                            "link",
+                            read(AccessKind.ACCESS_KIND_SERVICES, "pay"),
+                            read(AccessKind.ACCESS_KIND_CONFIGURATION, "shared/"))
+                    .token("first", "link");
+            eu.access = TestAccessControl.enforce(eu.cluster.node(0));
+            us.register("pay", "1", "10.2.0.1");
+            us.config()
+                    .publish(us.publication(
+                                    yaml("shared/a", "a: 1"),
+                                    yaml("shared/db", "password: hunter2").setSecret(true))
+                            .build());
+            SetLinkRequest.Builder link = Region.link("us", us.door.endpoint());
+            link.getLinkBuilder().setCredential("us").setServerName("n1.member.store");
+            eu.regions().setLink(link.build());
+
+            assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.importFrom(us, services("*"))))
+                    .hasMessageContaining("does not cover");
+            eu.importFrom(us, services("pay*").addGroups("shared"));
+            refused(
+                    ErrorCode.LINK_FAILED,
+                    () -> eu.importFrom(us, groups("shared").addSecretGroups("shared")));
+
+            us.access.revoke("first");
+            eu.awaitError(us, "refuses the link's credential");
+            assertCopyIsWhole(us, eu);
+
+            Grant reveal = read(AccessKind.ACCESS_KIND_CONFIGURATION, "shared/").toBuilder()
+                    .addActions(AccessAction.ACCESS_ACTION_REVEAL)
+                    .build();
+            us.access.role("secrets", reveal).token("second", "link", "secrets");
+            Files.writeString(credential.resolve("token"), TestAccessControl.secret("second"));
+            eu.awaitCurrent(us);
+            eu.importFrom(us, groups("shared").addSecretGroups("shared"));
+
+            assertThat(eu.entry("shared/db").getSecret()).isTrue();
+            assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
+        }
+        try (Stream<Path> files = Files.walk(directory.resolve("eu"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("hunter2"))
+                        .as("%s", file)
+                        .isFalse();
+            }
+        }
+    }
+
+    private String masterKey(String name) throws IOException {
+        Path file = directory.resolve(name + ".key");
+        var unused = MasterKeyFile.add(file);
+        return file.toString();
+    }
+
+    private static Grant read(AccessKind kind, String prefix) {
+        return Grant.newBuilder()
+                .addActions(AccessAction.ACCESS_ACTION_READ)
+                .setKind(kind)
+                .setNamespace("default")
+                .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix)))
+                .build();
+    }
+}
