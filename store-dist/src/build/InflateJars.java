@@ -13,6 +13,9 @@ import java.util.zip.ZipOutputStream;
  * together, which makes their part of the download a quarter smaller.
  */
 final class InflateJars {
+    /** An index of annotations, which only Quarkus and application servers read. */
+    private static final String UNUSED_INDEX = "META-INF/jandex.idx";
+
     public static void main(String[] directories) throws IOException {
         for (String directory : directories) {
             try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(directory), "*.jar")) {
@@ -31,6 +34,9 @@ final class InflateJars {
         try (ZipFile in = new ZipFile(jar.toFile());
                 ZipOutputStream out = new ZipOutputStream(bytes)) {
             for (ZipEntry entry : Collections.list(in.entries())) {
+                if (entry.getName().equals(UNUSED_INDEX)) {
+                    continue;
+                }
                 ZipEntry stored = new ZipEntry(entry);
                 stored.setMethod(ZipEntry.STORED);
                 stored.setCompressedSize(entry.getSize());
