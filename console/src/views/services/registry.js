@@ -41,7 +41,7 @@ export class Registry {
         this.#subscription = new Subscription(
             host,
             "discovery/watch-services",
-            () => ({ namespace: host.namespace, readable_only: !scope().service, ...scope() }),
+            () => ({ namespace: host.namespace, local_only: true, readable_only: !scope().service, ...scope() }),
             (message, fresh) => this.#receive(message, fresh),
         );
     }

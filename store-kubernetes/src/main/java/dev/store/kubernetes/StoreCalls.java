@@ -165,7 +165,8 @@ final class StoreCalls {
     StoreStream<?, ?> watchServices(Consumer<WatchServicesResponse> listener, Runnable interrupted) {
         var request = WatchServicesRequest.newBuilder()
                 .setNamespace(calls.namespace())
-                .setAllInstances(true);
+                .setAllInstances(true)
+                .setLocalOnly(true);
         return new StoreStream<>(calls, DiscoveryGrpc.getWatchServicesMethod(), request.build(), listener, interrupted);
     }
 

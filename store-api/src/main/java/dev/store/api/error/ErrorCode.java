@@ -151,7 +151,7 @@ public enum ErrorCode {
     REGION_NOT_FOUND(Status.Code.NOT_FOUND, false, Outcome.DEFINITE),
     /** The source of a link cannot be used, or the change of a link or an import is unsafe. */
     LINK_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
-    /** The group is a copy from another region; detail {@code home}. */
+    /** The group is a copy from another region; details {@code group} and {@code home}. */
     READ_ONLY_COPY(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
 
     /** Whether an error guarantees that nothing was changed. */

@@ -1,5 +1,7 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -155,14 +158,24 @@ public final class ConfigRestore implements RestorePlan {
                 .setForce(options.force.force)
                 .setAllowUnresolved(true)
                 .build();
-        ConfigSource source = selection
-                .source(wanted)
-                .addAllScope(wanted.groups())
-                .addAllScope(present.groups())
-                .build();
-        this.planner = new PlanClient(
-                command.context, target, source, PlanClient.options(options.review, dryRun, prune), template);
-        this.plan = planner.plan();
+        PlanClient tried;
+        ChangePlan found = null;
+        do {
+            ConfigSource source = selection
+                    .source(wanted)
+                    .addAllScope(wanted.groups())
+                    .addAllScope(present.groups())
+                    .build();
+            tried = new PlanClient(
+                    command.context, target, source, PlanClient.options(options.review, dryRun, prune), template);
+            try {
+                found = tried.plan();
+            } catch (StoreException e) {
+                leaveOutCopy(e, present, selection);
+            }
+        } while (found == null);
+        this.planner = tried;
+        this.plan = found;
         new PlanPrinter(command.context, wanted, plan).warn(target.name());
         plan.items().forEach(item -> inspect(item, selection.secrets));
         if (plan.steps().stream().anyMatch(step -> step.kind().getWaits())) {
@@ -172,6 +185,22 @@ public final class ConfigRestore implements RestorePlan {
             leftOut.add(plan.forApproval()
                     + " of the configuration's changes: they take effect only when their request is approved");
         }
+    }
+
+    /** A group that is a copy from another region does not keep the rest of a namespace from being restored. Other errors are thrown. */
+    private void leaveOutCopy(StoreException error, ConfigSet present, ConfigSelection selection) {
+        String group = error.details().getOrDefault("group", "");
+        if (error.code() != ErrorCode.READ_ONLY_COPY
+                || !groups.isEmpty()
+                || !(wanted.groups().contains(group) || present.groups().contains(group))) {
+            throw error;
+        }
+        Predicate<String> other = name -> !PlanSource.group(name).equals(group);
+        wanted.retain(other);
+        present.retain(other);
+        selection.secrets.removeIf(other.negate());
+        leftOut.add("group " + group + ": it is a copy; restore it in region "
+                + error.details().get("home"));
     }
 
     /** Reports what keeps an item from being as it was in the backup. */

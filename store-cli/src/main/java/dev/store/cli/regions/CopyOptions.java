@@ -109,7 +109,7 @@ final class CopyOptions {
     }
 
     /** Makes all copies of a link equal to its source, whatever its history, after showing the differences. */
-    int accept(LinkCommand command, BlockingClient client, RegionLink link, Runnable accepted) throws IOException {
+    int accept(LinkCommand command, BlockingClient client, RegionLink link) throws IOException {
         waitMillis();
         SetLinkRequest.Builder request =
                 SetLinkRequest.newBuilder().setLink(link).setAccept(true).setOverrideReason(override);
@@ -121,7 +121,7 @@ final class CopyOptions {
         if (confirm(command, response.getDifferences())) {
             request.getLinkBuilder().setHistory(response.getHistory());
             response = client.unary(RegionMethods.setLink(), request.build());
-            accepted.run();
+
             await(command, client, RegionText::parts);
         }
         return command.finish(response.getHeader(), response.getDifferences());

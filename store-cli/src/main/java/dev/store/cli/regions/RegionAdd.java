@@ -73,7 +73,7 @@ final class RegionAdd extends LinkCommand {
                 .setServerName(sourceName)
                 .build();
         if (accept) {
-            return copy.accept(this, client, link, () -> {});
+            return copy.accept(this, client, link);
         }
         copy.requireUnused();
         SetLinkResponse response = client.unary(

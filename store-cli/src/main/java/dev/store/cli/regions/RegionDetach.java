@@ -1,6 +1,5 @@
 package dev.store.cli.regions;
 
-import dev.store.cli.error.ExitCode;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.CopyStatus;
@@ -11,6 +10,7 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ProtectionPrompt;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Text;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ final class RegionDetach extends LinkCommand {
             description = "Do not ask. Required without a terminal.")
     boolean yes;
 
-        @Option(names = "--dry-run", order = 4, description = "Only show what would happen.")
+    @Option(names = "--dry-run", order = 4, description = "Only show what would happen.")
     boolean dryRun;
 
     RegionDetach(Context context) {

@@ -1,12 +1,12 @@
 package dev.store.cli.regions;
 
-import dev.store.cli.error.ExitCode;
 import dev.store.api.v1.FailoverStatus;
 import dev.store.api.v1.RemoveLinkRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ProtectionPrompt;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +26,7 @@ final class RegionRemove extends LinkCommand {
             description = "Do not ask if services can fail over to the region.")
     boolean yes;
 
-        @Option(names = "--dry-run", order = 2, description = "Only show how many services would lose a failover target.")
+    @Option(names = "--dry-run", order = 2, description = "Only show how many services would lose a failover target.")
     boolean dryRun;
 
     RegionRemove(Context context) {

@@ -39,7 +39,7 @@ final class RegionResume extends LinkCommand {
     protected int run(BlockingClient client) throws IOException {
         if (accept) {
             RegionLink link = RegionLink.newBuilder().setRegion(region).build();
-            return copy.accept(this, client, link, () -> RegionPause.send(this, client, false));
+            return copy.accept(this, client, link);
         }
         copy.requireUnused();
         copy.waitMillis();

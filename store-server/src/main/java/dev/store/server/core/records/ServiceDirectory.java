@@ -94,6 +94,11 @@ public interface ServiceDirectory {
         return this;
     }
 
+    /** The same services without failover. */
+    default ServiceDirectory local() {
+        return this;
+    }
+
     /** The services that are copied from another region. They have no node records, and are in no index. */
     default ServiceDirectory ofRegion(String region) {
         throw new UnsupportedOperationException("no regions");

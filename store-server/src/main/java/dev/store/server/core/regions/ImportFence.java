@@ -57,8 +57,16 @@ public final class ImportFence {
 
     /** Whether an operator has agreed to make a group equal to its source, and that has not happened yet. */
     public boolean isAccepted(String group) {
-        return settings.value().getAcceptedAt() != sync().getAcceptedAt()
-                && settings.value().getAcceptedGroupsList().contains(group);
+        return accepted(settings.value(), sync()).contains(group);
+    }
+
+    /** The groups that still wait for the copy that an operator has agreed to. */
+    public static List<String> accepted(RegionImportRecord settings, RegionSyncRecord sync) {
+        return settings.getAcceptedAt() != sync.getAcceptedAt()
+                ? settings.getAcceptedGroupsList()
+                : settings.getAcceptedGroupsList().stream()
+                        .filter(sync.getHeldGroupsList()::contains)
+                        .toList();
     }
 
     /** Fences all earlier holders. */

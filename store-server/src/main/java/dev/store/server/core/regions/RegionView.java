@@ -6,9 +6,12 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.RegionLink;
+import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.RegionImportRecord;
 import dev.store.raft.v1.RegionLinkRecord;
 import dev.store.raft.v1.RegionSyncRecord;
@@ -115,8 +118,33 @@ public final class RegionView implements RecordView {
                     "service " + service + " of namespace " + namespace + " is not imported from region " + region
                             + "; see \"store region status\"");
         }
+        requireCopy(namespace, region);
+    }
+
+    /** Fails unless a namespace has a complete copy of some services of a region. */
+    public void requireCopy(String namespace, String region) {
+        ImportId id = new ImportId(namespace, region);
         if (sync(id, ImportId.Part.SERVICES).value().getProvenAtMs() == 0) {
-            throw new StoreException(ErrorCode.REGION_NOT_FOUND, id + " has not finished its first copy");
+            throw new StoreException(
+                    ErrorCode.REGION_NOT_FOUND, id + " has no services, or has not finished its first copy");
+        }
+    }
+
+    /** Whether a group is a copy, for a job that reads the stored records. */
+    public static boolean isImported(KeyspaceView view, String namespace, String group) {
+        ByteString prefix = Scope.records(namespace).key(RecordKey.of(RecordKind.REGION_IMPORT));
+        try (KeyspaceView.KeyCursor rows = view.scan(KeyRange.prefix(prefix), 0)) {
+            while (rows.next()) {
+                if (RegionImportRecord.parseFrom(rows.keyRecord().value())
+                        .getSelection()
+                        .getGroupsList()
+                        .contains(group)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an import of namespace " + namespace + " is damaged", e);
         }
     }
 

@@ -88,10 +88,7 @@ final class Exports {
 
     /** The handler of the current call. */
     ServiceMethods.UnaryHandler<RegionExportRequest, RegionExportResponse> open() {
-        Export export = new Export(Context.current());
-        open.add(export);
-        export.call.addListener(ended -> open.remove(export), Runnable::run);
-        return export::respond;
+        return new Export(Context.current())::respond;
     }
 
     /** One stream. It has one request in flight at a time. */
@@ -131,6 +128,15 @@ final class Exports {
                 if (services == ImportId.Part.CONFIGURATION.isIn(selection)) {
                     throw Requests.invalid("selection: both or neither of services and groups (expected: one of them)");
                 }
+                // Only an authorized stream takes room, and counts against its namespace.
+                Runnable release = context.server().quotas().watch(caller.namespace());
+                open.add(this);
+                call.addListener(
+                        ended -> {
+                            open.remove(this);
+                            release.run();
+                        },
+                        Runnable::run);
                 scope = wanted;
                 exporter = context.part(services ? ImportId.Part.SERVICES : ImportId.Part.CONFIGURATION)
                         .exporter(caller, selection);

@@ -1,6 +1,5 @@
 package dev.store.server.service.regions;
 
-import dev.store.server.core.regions.RegionLimits;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
@@ -35,7 +34,9 @@ import dev.store.raft.v1.RegionImportRecord;
 import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.ImportFence;
 import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.regions.RegionView;
 import java.util.List;
@@ -76,6 +77,11 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                 0,
                 RegionLimits.IMPORTS);
         requireSafe(id, link, added);
+        if (before.value().getPaused()
+                && (request.getReplace() || !request.getOverrideReason().isBlank())) {
+            // The agreement would apply to a later state, which the operator has not seen.
+            throw RegionContext.failed(id + " is paused; run \"store region resume\" first");
+        }
         requireClearance(caller, id, groups, request.getOverrideReason());
         CopyDifferences.Builder differences = CopyDifferences.newBuilder();
         try (StoreClient source = sources.open(link)) {
@@ -221,6 +227,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                 List<String> groups = before.value().getSelection().getGroupsList();
                 long revision = context.server().records().reached();
                 RegionImportRecord after = accepting(id, before.value(), groups, request.getOverrideReason(), revision)
+                        .setPaused(false)
                         .build();
                 commit(command(caller, id, before, after, true));
             });
@@ -231,17 +238,17 @@ record ImportChanges(RegionContext context, SourceClients sources) {
     /** An earlier agreement that no copy has used yet stays, unless it would gain or lose an override. */
     private RegionImportRecord.Builder accepting(
             ImportId id, RegionImportRecord before, List<String> groups, String overrideReason, long revision) {
-        boolean pending = before.getAcceptedAt()
-                != context.regions()
-                        .sync(id, ImportId.Part.CONFIGURATION)
-                        .value()
-                        .getAcceptedAt();
+        List<String> earlier = Selections.without(
+                ImportFence.accepted(
+                        before,
+                        context.regions().sync(id, ImportId.Part.CONFIGURATION).value()),
+                groups);
         if (groups.isEmpty()) {
-            return pending
-                    ? before.toBuilder()
-                    : before.toBuilder().clearAcceptedGroups().clearOverrideReason();
+            return before.toBuilder()
+                    .clearAcceptedGroups()
+                    .addAllAcceptedGroups(earlier)
+                    .setOverrideReason(earlier.isEmpty() ? "" : before.getOverrideReason());
         }
-        List<String> earlier = pending ? Selections.without(before.getAcceptedGroupsList(), groups) : List.of();
         if (!earlier.isEmpty() && before.getOverrideReason().isEmpty() != overrideReason.isBlank()) {
             throw RegionContext.failed(
                     id + " has not finished its first copy of " + String.join(", ", earlier) + "; wait for that");

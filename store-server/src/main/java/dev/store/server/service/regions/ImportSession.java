@@ -1,6 +1,5 @@
 package dev.store.server.service.regions;
 
-import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
@@ -60,6 +59,9 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     private long roundNanos;
     private long seenRevision;
     private boolean complete;
+
+    /** The accepted groups that are still held; null until a round has ended. */
+    private @Nullable List<String> heldGroups;
 
     ImportSession(
             RegionLink link,
@@ -137,15 +139,19 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
             copy.apply(response);
             if (!response.getMore()) {
                 String problem = copy.finishRound();
+                heldGroups = copy.heldGroups().stream()
+                        .filter(fence::isAccepted)
+                        .sorted()
+                        .toList();
                 if (problem.isEmpty()) {
                     // The proof of a replaced session says nothing about the import as it is now.
                     fence.requireHeld();
                     complete = true;
                     progress.proven(roundNanos, response.getEvacuated(), copy.kept());
-                    recordProgress();
                 } else {
                     progress.failed(problem);
                 }
+                recordProgress();
             }
             ask(!response.getMore());
         });
@@ -158,8 +164,10 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
         RegionSyncRecord.Builder next =
                 stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
-        if (complete) {
-            next.setAcceptedAt(fence.settings().value().getAcceptedAt());
+        if (heldGroups != null) {
+            next.setAcceptedAt(fence.settings().value().getAcceptedAt())
+                    .clearHeldGroups()
+                    .addAllHeldGroups(heldGroups);
         }
         boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
         if (due || !next.build().equals(stored)) {

@@ -13,6 +13,7 @@ import dev.store.server.core.regions.ImportFence;
 import dev.store.server.core.regions.ImportId;
 import dev.store.server.core.regions.RegionView;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ final class Imports implements AutoCloseable {
     private static final int RUNS_PER_TICK = 4;
 
     /** A session is replaced when any of this changes. */
-    private record Key(ImportId id, ImportId.Part part, long settingsRevision, RegionLink link, long term) {}
+    private record Key(
+            ImportId id, ImportId.Part part, long settingsRevision, SourceClients.Source source, long term) {}
 
     private record Running(ImportSession session, long startedNanos) {}
 
@@ -49,7 +51,7 @@ final class Imports implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(new NamedThreads("store-regions"));
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<Key, Running> sessions = new ConcurrentHashMap<>();
-    private final Map<RegionLink, StoreClient> clients = new ConcurrentHashMap<>();
+    private final Map<SourceClients.Source, StoreClient> clients = new ConcurrentHashMap<>();
     private long runs;
 
     /** The state of the imports when their leftovers were last deleted; null if a new leader has not looked yet. */
@@ -86,13 +88,15 @@ final class Imports implements AutoCloseable {
 
     private Set<Key> wanted(long term) {
         Set<Key> wanted = new HashSet<>();
+        Map<RegionLink, SourceClients.Source> known = new HashMap<>();
         context.regions().imports().forEach((id, settings) -> {
             RegionView.Stored<RegionLink> link = context.regions().links().get(id.region());
             for (ImportId.Part part : ImportId.Part.values()) {
                 boolean paused =
                         part == ImportId.Part.CONFIGURATION && settings.value().getPaused();
                 if (link != null && !paused && part.isIn(settings.value().getSelection())) {
-                    wanted.add(new Key(id, part, settings.revision(), link.value(), term));
+                    wanted.add(new Key(
+                            id, part, settings.revision(), known.computeIfAbsent(link.value(), sources::source), term));
                 }
             }
         });
@@ -107,7 +111,7 @@ final class Imports implements AutoCloseable {
                 sessions.remove(key);
             }
         });
-        Set<RegionLink> used = wanted.stream().map(Key::link).collect(Collectors.toSet());
+        Set<SourceClients.Source> used = wanted.stream().map(Key::source).collect(Collectors.toSet());
         Set.copyOf(Sets.difference(clients.keySet(), used))
                 .forEach(link -> Objects.requireNonNull(clients.remove(link)).close());
         // A member that has lost the leadership knows nothing of later proofs.
@@ -124,9 +128,9 @@ final class Imports implements AutoCloseable {
         ImportFence fence = new ImportFence(context.server(), context.regions(), key.id, key.part);
         CopyProgress.Tracker progress = context.progress().track(key.id, key.part, fence.selection());
         try {
-            Calls source = clients.computeIfAbsent(key.link, sources::open).calls();
+            Calls source = clients.computeIfAbsent(key.source, sources::open).calls();
             ImportSession session =
-                    new ImportSession(key.link, source, context.part(key.part), fence, progress, threads);
+                    new ImportSession(key.source.link(), source, context.part(key.part), fence, progress, threads);
             sessions.put(key, new Running(session, now));
             threads.execute(session::start);
         } catch (StoreException e) {

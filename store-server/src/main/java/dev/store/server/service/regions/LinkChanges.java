@@ -1,8 +1,6 @@
 package dev.store.server.service.regions;
 
-import dev.store.server.core.regions.RegionLimits;
 import com.google.protobuf.ByteString;
-import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.EvacuateResponse;
@@ -22,6 +20,7 @@ import dev.store.raft.v1.RegionImportRecord;
 import dev.store.raft.v1.RegionLinkRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.regions.RegionView;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.store.server.service.regions;
 
 import com.google.common.collect.Sets;
+import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.FailoverStatus;
 import dev.store.api.v1.ReadConsistency;
@@ -12,6 +13,7 @@ import dev.store.api.v1.RegionStatusResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.peer.ClusterSurvey;
@@ -20,6 +22,7 @@ import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.regions.FailoverTargets;
 import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionNames;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reports the links, the imports and the failovers. Only the leader knows the age of the copies exactly. */
@@ -155,13 +159,14 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                 .flatMap(name -> Stream.ofNullable(services.service(namespace, name)));
     }
 
-    /** The reason for which a group is held can name and quote its entries. */
+    /** The reason for which a group is held can name and quote its entries, and those of other groups that use them. */
     private RegionStatusResponse visible(Caller caller, RegionStatusResponse full) {
         PermissionSet permissions = context.server().authorizer().permissions(caller);
         RegionStatusResponse.Builder status = full.toBuilder();
         for (RegionImport.Builder one : status.getImportsBuilderList()) {
-            RegionSelection groups = ImportId.Part.CONFIGURATION.of(one.getSelection());
-            if (!Selections.toRead(one.getNamespace(), groups).allMatch(permissions::allows)) {
+            if (one.hasConfiguration()
+                    && !permissions.allows(RequiredPermission.read(
+                            AccessKind.ACCESS_KIND_CONFIGURATION, one.getNamespace(), RegionNames.range("*")))) {
                 CopyStatus.Builder copy = one.getConfigurationBuilder();
                 List<String> kept = copy.getKeptCount() == 0 ? List.of() : List.of(HIDDEN);
                 copy.setError(copy.getError().isEmpty() ? "" : HIDDEN)
@@ -169,7 +174,26 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                         .addAllKept(kept);
             }
         }
+        status.getFailoversBuilderList().stream()
+                .filter(one -> !permissions.allows(RequiredPermission.read(
+                        AccessKind.ACCESS_KIND_SERVICES, one.getNamespace(), RegionNames.range(one.getService()))))
+                .forEach(RegionReport::hideNames);
         return status.build();
+    }
+
+    /** The service stays in the list, so that an evacuation that has not moved it does not look complete. */
+    private static void hideNames(FailoverStatus.Builder one) {
+        UnaryOperator<String> shown = target -> RegionNames.standby(target) == null ? target : "a standby";
+        List<String> targets = one.getTargetsList().stream().map(shown).toList();
+        List<String> problems = one.getProblemsCount() == 0 ? List.of() : List.of(HIDDEN);
+        one.setService("(hidden)")
+                .clearTargets()
+                .addAllTargets(targets)
+                .clearProblems()
+                .addAllProblems(problems);
+        if (one.hasActive()) {
+            one.getActiveBuilder().setTarget(shown.apply(one.getActive().getTarget()));
+        }
     }
 
     boolean isUsed() {

@@ -1,12 +1,12 @@
 package dev.store.server.service.regions;
 
-import dev.store.server.core.regions.RegionLimits;
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.RegionSelection;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -24,18 +24,38 @@ record SourceClients(Optional<Path> credentials) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-    /** It reads files. The client connects with its first call. */
+    /** A link, and the kinds of credential that it has now. A client reloads its files, but must be replaced when the kinds change. */
+    record Source(RegionLink link, boolean certificate, boolean token) {}
+
+    Source source(RegionLink link) {
+        return new Source(link, has(link, "cert.pem"), has(link, "token"));
+    }
+
+    private boolean has(RegionLink link, String file) {
+        return NAME.matcher(link.getCredential()).matches()
+                && credentials
+                        .filter(all -> Files.isReadable(
+                                all.resolve(link.getCredential()).resolve(file)))
+                        .isPresent();
+    }
+
     StoreClient open(RegionLink link) {
+        return open(source(link));
+    }
+
+    /** It reads files. The client connects with its first call. */
+    StoreClient open(Source source) {
+        RegionLink link = source.link;
         try {
             StoreClientBuilder client =
                     StoreClient.builder().endpoints(link.getEndpointsList()).timeout(TIMEOUT);
             if (!link.getCredential().isEmpty()) {
                 Path directory = directory(link);
                 client.authorities(directory.resolve("ca.pem"));
-                if (Files.exists(directory.resolve("cert.pem"))) {
+                if (source.certificate) {
                     client.certificate(directory.resolve("cert.pem"), directory.resolve("key.pem"));
                 }
-                if (Files.exists(directory.resolve("token"))) {
+                if (source.token) {
                     client.tokenFile(directory.resolve("token"));
                 }
             }
@@ -58,6 +78,10 @@ record SourceClients(Optional<Path> credentials) {
         if (!Files.isReadable(directory.resolve("ca.pem"))) {
             throw RegionContext.failed(
                     "the link to " + link.getRegion() + " cannot read " + directory.resolve("ca.pem"));
+        }
+        if (!has(link, "token") && !has(link, "cert.pem")) {
+            throw RegionContext.failed(
+                    "the link to " + link.getRegion() + " can read neither token nor cert.pem in " + directory);
         }
         return directory;
     }

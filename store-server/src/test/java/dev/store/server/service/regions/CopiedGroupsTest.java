@@ -14,10 +14,12 @@ import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigRollbackRequest;
+import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ConfigStartGrayRequest;
@@ -146,6 +148,89 @@ class CopiedGroupsTest extends TwoRegions {
         eu.regions().import_(request.setDryRun(false).build());
         eu.awaitCurrent(us);
         assertThat(eu.entries()).isEqualTo(Map.of("shared/a", "a: remote"));
+    }
+
+    private static void schema(Region region, String group, String name, ByteString schema) {
+        region.config()
+                .setSchema(ConfigSetSchemaRequest.newBuilder()
+                        .setNamespace(region.namespace)
+                        .setGroup(group)
+                        .setName(name)
+                        .setSchema(schema)
+                        .build());
+    }
+
+    private static void purge(Region region, String entry) {
+        region.config()
+                .purge(ConfigPurgeRequest.newBuilder()
+                        .setNamespace(region.namespace)
+                        .setKey(key(entry))
+                        .build());
+    }
+
+    private List<ConfigSchema> copiedSchemas() {
+        return eu.config()
+                .listSchemas(ConfigListSchemasRequest.newBuilder()
+                        .setNamespace(eu.namespace)
+                        .build())
+                .getSchemasList();
+    }
+
+    @Test
+    void thePlanNamesTheSchemasThatWouldBeLost() {
+        schema(eu, "shared", "", SCHEMA);
+        schema(eu, "more", "", SCHEMA);
+        schema(us, "more", "", ByteString.copyFromUtf8("{}"));
+
+        CopyDifferences plan = eu.regions()
+                .import_(eu.importRequest(us, groups("shared", "more"))
+                        .setReplace(true)
+                        .setDryRun(true)
+                        .build())
+                .getDifferences();
+
+        assertThat(plan.getDeletedList()).containsExactly(eu.namespace + ": schema shared/");
+        assertThat(plan.getReplacedList()).containsExactly(eu.namespace + ": schema more/");
+    }
+
+    @Test
+    void aHeldGroupDoesNotProlongTheAgreementToDeleteInAnother() {
+        us.publish("local/db", "host: us-db");
+        us.publish("held/app", "url: ${local/db:host}");
+        us.publish("shared/a", "a: 1");
+        eu.regions().import_(eu.importRequest(us, groups("shared", "held")).build());
+        eu.awaitError(us, "group held is held");
+
+        duringOutage(() -> {
+            us.delete("shared/a");
+            purge(us, "shared/a");
+            eu.publish("local/db", "host: eu-db");
+        });
+
+        assertThat(eu.entries()).containsKeys("shared/a", "held/app");
+    }
+
+    @Test
+    void onlyTheHomeRemovesASchemaAndOnlyOnceNoEntryIsMerelyAbsent() {
+        us.publish("shared/a", "a: 1");
+        us.publish("shared/b", "a: 1");
+        schema(us, "shared", "b", SCHEMA);
+        eu.importFrom(us, groups("shared"));
+        us.delete("shared/b");
+        eu.awaitCurrent(us);
+        purge(eu, "shared/b");
+        assertThat(copiedSchemas()).hasSize(1);
+
+        duringOutage(() -> {
+            us.delete("shared/a");
+            purge(us, "shared/a");
+            purge(us, "shared/b");
+        });
+        assertThat(eu.imported(us).getConfiguration().getKeptList()).contains("schema shared/b is missing there");
+
+        us.publish("shared/a", "a: 2");
+        eu.awaitCurrent(us);
+        assertThat(copiedSchemas()).isEmpty();
     }
 
     /** line/centraldogma#920 and #1183 */
@@ -279,7 +364,8 @@ class CopiedGroupsTest extends TwoRegions {
         us.register("pay", "1", "10.2.0.1");
         await("the instance", () -> !eu.copied(us, "pay").isEmpty());
         assertThat(eu.entries()).isEmpty();
-
+        refused(ErrorCode.LINK_FAILED, () -> eu.regions()
+                .import_(eu.importRequest(us, groups("shared")).setReplace(true).build()));
         eu.regions().pause(pause.setPaused(false).build());
         eu.awaitCurrent(us);
         assertThat(eu.entries()).containsOnlyKeys("shared/a");

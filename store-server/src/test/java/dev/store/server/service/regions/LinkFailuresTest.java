@@ -188,12 +188,30 @@ class LinkFailuresTest {
                     .addActions(AccessAction.ACCESS_ACTION_REVEAL)
                     .build();
             us.access.role("secrets", reveal).token("second", "link", "secrets");
+            Files.delete(credential.resolve("token"));
+            eu.awaitError(us, "neither token nor cert.pem");
             Files.writeString(credential.resolve("token"), TestAccessControl.secret("second"));
             eu.awaitCurrent(us);
             eu.importFrom(us, groups("shared").addSecretGroups("shared"));
 
             assertThat(eu.entry("shared/db").getSecret()).isTrue();
             assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
+
+            eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
+            eu.access
+                    .role(
+                            "monitor",
+                            read(AccessKind.ACCESS_KIND_CLUSTER, "").toBuilder()
+                                    .clearNamespace()
+                                    .clearNames()
+                                    .build())
+                    .token("monitor", "monitor");
+            assertThat(RegionsGrpc.newBlockingStub(eu.access.as("monitor"))
+                            .status(RegionStatusRequest.getDefaultInstance())
+                            .getFailoversList())
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("pay", "private");
         }
         try (Stream<Path> files = Files.walk(directory.resolve("eu"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {

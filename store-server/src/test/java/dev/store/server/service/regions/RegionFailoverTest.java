@@ -11,7 +11,9 @@ import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
+import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -111,6 +113,35 @@ class RegionFailoverTest extends TwoRegions {
         eu.awaitCalled("pay", "10.1.0.1", "10.2.0.1");
 
         assertThat(eu.addresses(eu.query("pay").setCallerZone("eu-a"))).containsExactly("10.1.0.1", "10.2.0.1");
+    }
+
+    @Test
+    void aReplacementInTheTargetNeverLeavesCallersWithoutAnInstance() {
+        us.register("pay", "1", "10.2.0.1");
+        eu.importFrom(us, services("pay"));
+        eu.policy("pay", to("us"));
+        eu.awaitCalled("pay", "10.2.0.1");
+
+        duringOutage(() -> {
+            us.register("pay", "2", "10.2.0.2");
+            us.deregister("pay", "1");
+        });
+
+        ResolveResponse after = eu.discovery().resolve(eu.query("pay").build());
+        assertThat(after.getInstancesList())
+                .singleElement()
+                .extracting(InstanceState::getCreateRevision)
+                .matches(added -> added < after.getLastChangeRevision(), "was added before the removal");
+    }
+
+    @Test
+    void localNodesMayLookLikeThoseOfTheTarget() {
+        runInBoth("pay");
+        us.register("pay", "3", "10.2.0.3");
+        eu.register(Region.instance("pay", "2", "10.1.0.2").setNode("us/host"));
+        eu.policy("pay", to("us").setFailoverMinHealthy(9));
+
+        eu.awaitCalled("pay", "10.1.0.1", "10.1.0.2", "10.2.0.1", "10.2.0.3");
     }
 
     @Test
@@ -229,7 +260,11 @@ class RegionFailoverTest extends TwoRegions {
                 .doesNotContain("10.1.0.1");
         assertThat(get("/v1/catalog/services?dc=us").body()).contains("api");
         for (String path : List.of(
-                "health/service/api?dc=mars", "health/service/absent?dc=us", "kv/a?dc=us", "catalog/nodes?dc=us")) {
+                "health/service/api?dc=mars",
+                "health/service/absent?dc=us",
+                "catalog/services?dc=us&ns=other",
+                "kv/a?dc=us",
+                "catalog/nodes?dc=us")) {
             assertThat(get("/v1/" + path).statusCode()).as(path).isEqualTo(500);
         }
 

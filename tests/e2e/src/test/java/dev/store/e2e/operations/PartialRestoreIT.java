@@ -54,6 +54,8 @@ class PartialRestoreIT {
                 Map.of(
                         "cluster.name",
                         "staging",
+                        "cluster.region",
+                        "dc1",
                         "backup.target",
                         target.toString(),
                         "backup.interval",
@@ -86,6 +88,25 @@ class PartialRestoreIT {
         assertThat(consul("", "kv/app/added")).contains(session);
         assertThat(consul("", "kv/app/flagged")).contains("\"Flags\":42");
         assertThat(consul("", "kv/app/plain")).contains("\"Flags\":0");
+    }
+
+    @Test
+    void aGroupThatIsCopiedFromAnotherRegionIsLeftOutOfANamespace() {
+        try (Cluster us = Cluster.start(1, Map.of("cluster.region", "us"))) {
+            run(us, 0, "bin/store config publish shared/a old");
+            store(
+                    "region add us " + us.leader().clientEndpoint() + " --plaintext",
+                    "region import us --group shared",
+                    "config publish own/a old");
+            String restore = restoreWithoutSelection() + " -n default --prune --yes";
+            run(us, 0, "bin/store config publish shared/a new && bin/store config publish shared/b new");
+            store("region import us --group shared", "config publish own/a new");
+
+            assertThat(run(cluster, 9, restore)).contains("group shared: it is a copy; restore it in region us");
+
+            assertThat(store("config get own/a")).contains("old");
+            assertThat(store("config get shared/a", "config get shared/b")).doesNotContain("old");
+        }
     }
 
     @Test

@@ -39,6 +39,7 @@ class ReleaseRecorder {
         settings.put(
                 "backup.key-file", Release.shared("master.key").toAbsolutePath().toString());
         settings.put("backup.interval", "15s");
+        settings.put("cluster.region", RegionRecords.REGION);
         try (Cluster cluster = Cluster.start(1, settings)) {
             Node node = cluster.leader();
             StoreCommand store = Release.command(directory, node);
@@ -49,6 +50,7 @@ class ReleaseRecorder {
             ProductionRecords.record(release, Release.inProcess(directory, node));
             CleanupRecords.record(release, Release.inProcess(directory, node));
             PlanRecords.record(release, Release.inProcess(directory, node), directory);
+            RegionRecords.record(release, Release.inProcess(directory, node), directory);
             new ZooKeeperRecords(release, node).record();
             try (ImportRecords imports = new ImportRecords(release, node)) {
                 imports.record(Release.inProcess(directory, node));

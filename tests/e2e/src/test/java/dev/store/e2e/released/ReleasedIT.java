@@ -86,6 +86,7 @@ class ReleasedIT {
         ProductionRecords.check(release, store);
         CleanupRecords.check(release, store);
         PlanRecords.check(release, store);
+        RegionRecords.check(release, store);
     }
 
     @ParameterizedTest

@@ -89,6 +89,10 @@ public final class ConsulBackend {
         return changes;
     }
 
+    RegionView regions() {
+        return regions;
+    }
+
     /** The other datacenters, which are the linked regions. */
     public Set<String> linkedRegions() {
         return regions.links().keySet();

@@ -202,7 +202,7 @@ public final class ServiceReads {
                         request.context(),
                         () -> CompletableFuture.supplyAsync(
                                 () -> {
-                                    long index = backend.services().revision(namespace);
+                                    long index = revision(request, namespace);
                                     Result services = ConsulBackend.find(
                                                     request.services(),
                                                     namespace,
@@ -224,6 +224,13 @@ public final class ServiceReads {
                                     return found;
                                 },
                                 request.context().blockingTaskExecutor())));
+    }
+
+    private static long revision(ConsulRequest request, String namespace) {
+        if (!request.remoteRegion().isEmpty()) {
+            request.backend().regions().requireCopy(namespace, request.remoteRegion());
+        }
+        return request.backend().services().revision(namespace);
     }
 
     private static void retain(ConsulRequest request, Result found, int services) {

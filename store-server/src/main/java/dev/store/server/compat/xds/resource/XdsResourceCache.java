@@ -107,7 +107,9 @@ public final class XdsResourceCache {
                     List.of(variant, substitute),
                     () -> InboundListenerBuilder.of(name, new ServiceState(null, substitute), variant));
         }
-        ResolvedService service = mayRead ? services.service(name.namespace(), name.service()) : null;
+        // A server's own TLS must not depend on the instances that its callers fail over to.
+        ServiceDirectory directory = name.isServer() ? services.local() : services;
+        ResolvedService service = mayRead ? directory.service(name.namespace(), name.service()) : null;
         TrafficVersion own = orNone(mayRead ? policies.policyFor(client, name.namespace(), name.service()) : null);
         TrafficVersion definer = mayRead && !name.definer().equals(name.service()) ? definer(name, client) : own;
         Inputs inputs = !mayRead || (kind == ResourceKind.LISTENER && !name.isServer())

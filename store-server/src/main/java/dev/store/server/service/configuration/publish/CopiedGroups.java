@@ -40,7 +40,7 @@ public final class CopiedGroups {
                     ErrorCode.READ_ONLY_COPY,
                     "group " + name.group() + " of namespace " + name.namespace() + " is a copy from region " + home
                             + "; change it there, or run \"store region detach\" if that region is lost",
-                    Map.of("home", home),
+                    Map.of("home", home, "group", name.group()),
                     null);
         }
     }

@@ -60,15 +60,19 @@ final class Purge implements OptimisticTxnRunner.Change<ConfigPurgeResponse> {
             return OptimisticTxnRunner.Plan.unchanged(ConfigPurgeResponse.newBuilder()
                     .setHeader(context.headers().at(view.revision()))
                     .setVersions(DeletedEntries.summarize(stored, head, 0).getVersions())
-                    .setSchema(
-                            stored.row(name, name.key(RecordKind.CONFIG_SCHEMA)).isPresent())
+                    .setSchema(!context.copies().isCopy(name)
+                            && stored.row(name, name.key(RecordKind.CONFIG_SCHEMA))
+                                    .isPresent())
                     .setRetention(
                             stored.row(name, name.key(RecordKind.CONFIG_POLICY)).isPresent())
                     .setLastVersion(last)
                     .build());
         }
         VersionFloors floors = VersionFloors.of(view, name.namespace());
-        RecordCommand command = RecordCommand.by(caller).asPurge().delete(name.key(RecordKind.CONFIG_SCHEMA));
+        RecordCommand command = RecordCommand.by(caller).asPurge();
+        if (!context.copies().isCopy(name)) {
+            command.delete(name.key(RecordKind.CONFIG_SCHEMA));
+        }
         DeletedEntries.purge(command, head, floors);
         StaleRequests.keepStale(command, view, Set.of(name));
         return OptimisticTxnRunner.Plan.of(floors.writeTo(command));

@@ -85,11 +85,12 @@ final class ConfigExporter implements CopiedData.Exporter {
 
     @Override
     public boolean compare() {
-        if (GroupStates.revision(context.view()) == comparedAt) {
+        long changedAt = context.view().lastChange(caller.namespace(), selection.getGroupsList());
+        if (changedAt == comparedAt) {
             return false;
         }
         GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
-        comparedAt = now.revision();
+        comparedAt = changedAt;
         forget(entries, now.entries(), this::missing);
         forget(schemas, now.schemas(), name -> schema(name, ConfigSchema.getDefaultInstance()));
         now.entries().forEach((name, entry) -> {

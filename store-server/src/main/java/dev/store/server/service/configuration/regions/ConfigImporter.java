@@ -81,12 +81,7 @@ final class ConfigImporter implements CopiedData.Importer {
                                         ? 0
                                         : entry.getOrigin().getRevision())
                         .build()));
-        local.schemas()
-                .forEach((name, schema) -> known.add(KnownCopy.newBuilder()
-                        .setName(PlanSource.name(schema))
-                        .setSchema(true)
-                        .setVersion(GroupStates.checksum(schema))
-                        .build()));
+        known.addAll(local.knownSchemas());
         return known;
     }
 
@@ -165,12 +160,7 @@ final class ConfigImporter implements CopiedData.Importer {
     private void release() {
         changed = false;
         triedAt = GroupStates.revision(context.view());
-        // A schema has no recorded deletion, so it stays as long as entries of its group are merely absent.
-        Set<String> doubtful = kept.keySet().stream().map(EntryName::group).collect(Collectors.toSet());
-        schemas.values().removeIf(schema -> schema.getSchema().isEmpty() && doubtful.contains(schema.getGroup()));
-        Set<String> groups = Stream.concat(entries.keySet().stream(), schemas.keySet().stream())
-                .map(EntryName::group)
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> groups = heldGroups();
         held = "";
         if (!groups.isEmpty() && !release(groups) && groups.size() > 1) {
             while (groups.removeIf(group -> release(Set.of(group)))) {
@@ -180,9 +170,23 @@ final class ConfigImporter implements CopiedData.Importer {
         triedNanos = System.nanoTime();
     }
 
+    @Override
+    public Set<String> heldGroups() {
+        return Stream.concat(entries.keySet().stream(), dueSchemas().keySet().stream())
+                .map(EntryName::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A schema has no recorded deletion, so its removal waits as long as entries of its group are merely absent. */
+    private Map<EntryName, ConfigSchema> dueSchemas() {
+        Set<String> doubtful = kept.keySet().stream().map(EntryName::group).collect(Collectors.toSet());
+        return Maps.filterValues(
+                schemas, schema -> !schema.getSchema().isEmpty() || !doubtful.contains(schema.getGroup()));
+    }
+
     private boolean release(Set<String> groups) {
         Map<EntryName, ConfigEntry> someEntries = Maps.filterKeys(entries, name -> groups.contains(name.group()));
-        Map<EntryName, ConfigSchema> someSchemas = Maps.filterKeys(schemas, name -> groups.contains(name.group()));
+        Map<EntryName, ConfigSchema> someSchemas = Maps.filterKeys(dueSchemas(), name -> groups.contains(name.group()));
         try {
             release.write(someEntries, someSchemas);
         } catch (StoreException | CompletionException e) {
@@ -201,9 +205,11 @@ final class ConfigImporter implements CopiedData.Importer {
 
     @Override
     public List<String> kept() {
-        return kept.entrySet().stream()
+        return Stream.concat(
+                        kept.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue()),
+                        schemas.values().stream()
+                                .map(schema -> "schema " + PlanSource.name(schema) + " is missing there"))
                 .limit(MAX_KEPT)
-                .map(entry -> entry.getKey() + " " + entry.getValue())
                 .toList();
     }
 }

@@ -1,11 +1,10 @@
 package dev.store.server.service.configuration.regions;
 
-import dev.store.server.core.regions.RegionLimits;
-import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.CopyDifferences;
+import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionDescribeResponse;
 import dev.store.api.v1.RegionSelection;
 import dev.store.raft.Caller;
@@ -13,15 +12,16 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.ImportFence;
 import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionView;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 
 /** The configuration part of imports and exports. */
 public record CopiedConfiguration(ConfigContext context, ServerContext server, RegionView regions)
@@ -34,9 +34,8 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
 
     @Override
     public void describe(String namespace, RegionSelection selection, RegionDescribeResponse.Builder response) {
-        Collection<ConfigEntry> entries = GroupStates.of(context.view(), namespace, selection.getGroupsList())
-                .entries()
-                .values();
+        GroupStates states = GroupStates.of(context.view(), namespace, selection.getGroupsList());
+        Collection<ConfigEntry> entries = states.entries().values();
         if (entries.size() > RegionLimits.ENTRIES) {
             throw ConfigRequests.tooLarge(
                     "entries of the groups", String.valueOf(entries.size()), RegionLimits.ENTRIES);
@@ -46,6 +45,7 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
                 .setChecksum(entry.getChecksum())
                 .setSizeBytes(entry.getSizeBytes())
                 .setSecret(entry.getSecret()));
+        response.addAllSchemas(states.knownSchemas());
     }
 
     @Override
@@ -60,8 +60,9 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
             RegionDescribeResponse source,
             CopyDifferences.Builder differences) {
         requireCopyable(id.namespace(), selection);
-        Map<EntryName, ConfigEntry> local = GroupStates.of(context.view(), id.namespace(), selection.getGroupsList())
-                .entries();
+        GroupStates states = GroupStates.of(context.view(), id.namespace(), selection.getGroupsList());
+        compareSchemas(id.namespace(), states.knownSchemas(), source.getSchemasList(), differences);
+        Map<EntryName, ConfigEntry> local = states.entries();
         long keys = 0;
         long bytes = 0;
         for (ConfigEntry entry : source.getEntriesList()) {
@@ -74,23 +75,41 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
             if (present == null) {
                 differences.setCreations(differences.getCreations() + 1);
             } else if (entry.getSecret() || !entry.getChecksum().equals(present.getChecksum())) {
-                name(name, differences.getReplacements(), differences::setReplacements, differences::addReplaced);
+                replaced(differences, id.namespace() + ": " + name);
             } else {
                 continue;
             }
             keys += present == null ? 2 : 1;
             bytes += entry.getSizeBytes() + ENTRY_BYTES;
         }
-        local.keySet()
-                .forEach(name ->
-                        name(name, differences.getDeletions(), differences::setDeletions, differences::addDeleted));
+        local.keySet().forEach(name -> deleted(differences, id.namespace() + ": " + name));
         return new Growth(keys, bytes);
     }
 
-    private static void name(EntryName name, int before, IntConsumer count, Consumer<String> list) {
-        count.accept(before + 1);
-        if (before < MAX_NAMED) {
-            list.accept(name.namespace() + ": " + name);
+    /** Schemas have no history, so the operator must see which ones are lost. */
+    private static void compareSchemas(
+            String namespace, List<KnownCopy> local, List<KnownCopy> source, CopyDifferences.Builder differences) {
+        Map<String, Long> checksums = source.stream()
+                .collect(Collectors.toMap(KnownCopy::getName, KnownCopy::getVersion, (one, other) -> one));
+        for (KnownCopy schema : local) {
+            Long checksum = checksums.get(schema.getName());
+            if (checksum == null) {
+                deleted(differences, namespace + ": schema " + schema.getName());
+            } else if (checksum != schema.getVersion()) {
+                replaced(differences, namespace + ": schema " + schema.getName());
+            }
+        }
+    }
+
+    private static void replaced(CopyDifferences.Builder differences, String name) {
+        if (differences.setReplacements(differences.getReplacements() + 1).getReplacements() <= MAX_NAMED) {
+            differences.addReplaced(name);
+        }
+    }
+
+    private static void deleted(CopyDifferences.Builder differences, String name) {
+        if (differences.setDeletions(differences.getDeletions() + 1).getDeletions() <= MAX_NAMED) {
+            differences.addDeleted(name);
         }
     }
 

@@ -1,28 +1,27 @@
 package dev.store.server.service.configuration.regions;
 
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.KnownCopy;
 import dev.store.server.core.subscription.Checksums;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigView;
 import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * The newest versions and the schemas of some groups at one revision. Canary versions are not among them, so they never leave their region.
- *
- * @param revision that of the last change to any configuration
  */
-record GroupStates(long revision, Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas) {
+record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas) {
 
     static GroupStates of(ConfigView view, String namespace, Collection<String> groups) {
-        long[] revision = {0};
         Map<EntryName, ConfigEntry> entries = new LinkedHashMap<>();
         Map<EntryName, ConfigSchema> schemas = new LinkedHashMap<>();
         view.withStableState(at -> {
-            revision[0] = at;
             for (String group : groups) {
                 EntryName start = new EntryName(namespace, group, "");
                 EntryName end = new EntryName(namespace, group + "\0", "");
@@ -35,7 +34,17 @@ record GroupStates(long revision, Map<EntryName, ConfigEntry> entries, Map<Entry
                 view.schemasFrom(start).headMap(end).forEach((name, schema) -> schemas.put(name, schema.toProto()));
             }
         });
-        return new GroupStates(revision[0], entries, schemas);
+        return new GroupStates(entries, schemas);
+    }
+
+    List<KnownCopy> knownSchemas() {
+        return schemas.values().stream()
+                .map(schema -> KnownCopy.newBuilder()
+                        .setName(PlanSource.name(schema))
+                        .setSchema(true)
+                        .setVersion(checksum(schema))
+                        .build())
+                .toList();
     }
 
     static long revision(ConfigView view) {

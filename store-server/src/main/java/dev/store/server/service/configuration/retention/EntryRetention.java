@@ -12,6 +12,7 @@ import dev.store.raft.v1.DeletedConfigRecord;
 import dev.store.server.core.records.ConfigHeads;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
+import dev.store.server.core.regions.RegionView;
 import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.request.EntryName;
@@ -139,9 +140,12 @@ final class EntryRetention {
         DeletedEntries.purge(command, head, floors);
         purged.add(head.name());
         // A schema that was attached after the deletion is meant for the next entry with this name.
+        // That of a copy is removed by its home.
         ByteString schema = head.name().key(RecordKind.CONFIG_SCHEMA);
         stored.row(head.name(), schema)
-                .filter(row -> row.modRevision() < head.revision())
+                .filter(row -> row.modRevision() < head.revision()
+                        && !RegionView.isImported(
+                                view, head.name().namespace(), head.name().group()))
                 .ifPresent(
                         row -> command.whenModifiedAt(schema, row.modRevision()).delete(schema));
     }

@@ -18,6 +18,7 @@ import dev.store.server.core.records.ViewMemory;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.schema.AttachedSchema;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,8 @@ public final class ConfigView implements RecordView {
             RecordKind.CONFIG_SCHEMA,
             RecordKind.CONFIG_POLICY);
 
+    private static final int GROUP_SLOTS = 1_024;
+
     /** Receives changes on the feed thread, while the view is locked. */
     public interface Listener {
         /** Called with the entries that one revision changed. */
@@ -75,6 +78,10 @@ public final class ConfigView implements RecordView {
     private volatile State current = new State();
     private State loading = new State();
     private long revision;
+
+    /** The revision of the last change to the groups with the same hash. */
+    private final long[] groupRevisions = new long[GROUP_SLOTS];
+
     private final ReferenceIndex references =
             new ReferenceIndex(Runtime.getRuntime().maxMemory() / 32);
     private final ConfigMemory memory = new ConfigMemory(references);
@@ -126,6 +133,18 @@ public final class ConfigView implements RecordView {
     /** Runs a short action while the view is locked, and passes it the revision of the last change. */
     public synchronized void withStableState(java.util.function.LongConsumer action) {
         action.accept(revision);
+    }
+
+    /** A revision after which none of the groups has changed. It rarely follows the changes of other groups. */
+    public synchronized long lastChange(String namespace, List<String> groups) {
+        return groups.stream()
+                .mapToLong(group -> groupRevisions[slot(namespace, group)])
+                .max()
+                .orElse(0);
+    }
+
+    private static int slot(String namespace, String group) {
+        return Math.floorMod(31 * namespace.hashCode() + group.hashCode(), GROUP_SLOTS);
     }
 
     public ReferenceIndex references() {
@@ -270,6 +289,7 @@ public final class ConfigView implements RecordView {
         current = loading;
         loading = new State();
         revision = at;
+        Arrays.fill(groupRevisions, at);
         references.reloaded(current.entries.values());
         memory.loaded(current.entries.values(), current.schemas.values(), current.policies.size());
         listener.reloaded(at);
@@ -283,6 +303,7 @@ public final class ConfigView implements RecordView {
         Map<EntryName, RecordChange> grays = new HashMap<>();
         for (RecordChange change : changes) {
             EntryName name = EntryName.of(change.namespace(), change.key());
+            groupRevisions[slot(name.namespace(), name.group())] = at;
             switch (change.kind()) {
                 case CONFIG -> {
                     entries.put(name, change);

@@ -1,5 +1,6 @@
 package dev.store.server.service.discovery.regions;
 
+import dev.store.server.core.regions.RegionNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -23,6 +24,15 @@ record FailoverChoice(int healthy, int needed, boolean serving, boolean evacuate
     }
 
     record Target(String name, Trust trust) {}
+
+    /** The same choice in an evacuated region. A standby runs here too, so without another region nothing changes. */
+    FailoverChoice evacuating(String current) {
+        List<Target> regions = targets.stream()
+                .filter(target -> RegionNames.standby(target.name) == null)
+                .toList();
+        FailoverChoice away = new FailoverChoice(healthy, needed, serving, true, regions);
+        return away.isUsable(away.best(current)) ? away : this;
+    }
 
     String best(String current) {
         if (healthy >= needed && !evacuated) {

@@ -91,7 +91,7 @@ public final class FailoverController {
         String best = inputs.best(current.getTarget());
         ServiceFailover next = ServiceFailover.newBuilder()
                 .setTarget(best)
-                .setEvacuation(inputs.evacuated() && !best.isEmpty())
+                .setEvacuation(inputs.evacuated())
                 .build();
         if (next.equals(current)) {
             return;
@@ -121,25 +121,18 @@ public final class FailoverController {
         if (healthy < needed || evacuated || service.summary().hasFailover()) {
             for (String target : service.policy().getFailoverList()) {
                 ServiceSnapshot state = view.stored(namespace, FailoverSnapshot.storedName(service.name(), target));
-                boolean standby = RegionNames.standby(target) != null;
-                // A standby runs in this region, so it is no place to evacuate to.
-                if (!(standby && evacuated && healthy >= needed)
-                        && FailoverSnapshot.usable(service.name(), target, state)
-                                .anyMatch(called)) {
+                if (FailoverSnapshot.usable(service.name(), target, state).anyMatch(called)) {
                     targets.add(new FailoverChoice.Target(
                             target,
-                            standby
-                                    ? standbyTrust(evacuated)
+                            RegionNames.standby(target) != null
+                                    ? FailoverChoice.Trust.GOOD
                                     : trust.computeIfAbsent(new ImportId(namespace, target), this::trust)));
                 }
             }
         }
         boolean serving = healthy > 0 || (service.isProtected() && service.hasServing());
-        return new FailoverChoice(healthy, needed, serving, evacuated, targets);
-    }
-
-    private static FailoverChoice.Trust standbyTrust(boolean evacuated) {
-        return evacuated ? FailoverChoice.Trust.DOUBTFUL : FailoverChoice.Trust.GOOD;
+        FailoverChoice choice = new FailoverChoice(healthy, needed, serving, false, targets);
+        return evacuated ? choice.evacuating(service.summary().getFailover().getTarget()) : choice;
     }
 
     private FailoverChoice.Trust trust(ImportId id) {

@@ -1,10 +1,10 @@
 package dev.store.server.service.discovery.regions;
 
-import dev.store.server.core.regions.RegionLimits;
 import dev.store.api.Limits;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.regions.FailoverTargets;
+import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.discovery.request.InstanceRequests;
 import java.time.Duration;

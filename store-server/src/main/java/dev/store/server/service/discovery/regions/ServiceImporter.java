@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +66,17 @@ final class ServiceImporter implements CopiedData.Importer {
                 .toList();
     }
 
-    /** Additions come last and have their own transactions, so that a full namespace still learns of failures and removals. */
+    /**
+     * Additions come first, so that callers never see a replacement as an empty service. They have their own transactions, so that a full
+     * namespace still learns of failures and removals, after which refused ones are tried again.
+     */
     @Override
     public void apply(RegionExportResponse response) {
         CopyBatch changes = new CopyBatch(id.region(), fence::command, fence::commit);
-        CopyBatch additions = new CopyBatch(id.region(), fence::command, this::add);
-        List<Runnable> added = new ArrayList<>();
+        List<RecordCommand> refused = new ArrayList<>();
+        CopyBatch additions =
+                new CopyBatch(id.region(), fence::command, command -> add(command, error -> refused.add(command)));
+        List<Runnable> later = new ArrayList<>();
         for (ServiceCopyChange change : response.getServicesList()) {
             String service = InstanceRequests.name("service of the source", change.getService());
             if (!RegionNames.selects(fence.selection(), service)) {
@@ -79,26 +85,31 @@ final class ServiceImporter implements CopiedData.Importer {
             }
             ServiceSnapshot copy = view.copies(id.namespace(), id.region()).get(service);
             if (change.getDeleted()) {
-                Stream.ofNullable(copy).forEach(changes::delete);
+                later.add(() -> Stream.ofNullable(copy).forEach(changes::delete));
                 continue;
             }
             if (copy == null) {
-                added.add(() -> additions.create(service));
+                additions.create(service);
             }
             for (Instance instance : change.getInstancesList()) {
                 InstanceCopies.require(instance, service, id.region());
                 LiveInstance present = copy == null ? null : copy.find(InstanceKey.of(instance));
                 if (present == null) {
-                    added.add(() -> additions.put(instance));
+                    additions.put(instance);
                 } else if (!present.peek().registered().equals(instance)) {
-                    changes.put(instance);
+                    later.add(() -> changes.put(instance));
                 }
             }
-            removed(change, copy).forEach(changes::remove);
+            Collection<InstanceKey> removed = removed(change, copy);
+            later.add(() -> removed.forEach(changes::remove));
         }
-        changes.flush();
-        added.forEach(Runnable::run);
         additions.flush();
+        later.forEach(Runnable::run);
+        changes.flush();
+        refused.forEach(command -> add(command, error -> {
+            refusedNanos = refusal == null ? System.nanoTime() : refusedNanos;
+            refusal = error;
+        }));
     }
 
     /** The list of a whole service comes from a linearizable read of the pinned history, so it states what was removed. */
@@ -120,7 +131,7 @@ final class ServiceImporter implements CopiedData.Importer {
         return change.getContinues() ? List.of() : rest;
     }
 
-    private void add(RecordCommand command) {
+    private void add(RecordCommand command, Consumer<StoreException> onFull) {
         try {
             fence.requireRoom(command);
             fence.commit(command);
@@ -129,8 +140,7 @@ final class ServiceImporter implements CopiedData.Importer {
             if (error.code() != ErrorCode.QUOTA_EXCEEDED && !error.details().containsKey(RecordFeed.FULL_VIEW)) {
                 throw e;
             }
-            refusedNanos = refusal == null ? System.nanoTime() : refusedNanos;
-            refusal = error;
+            onFull.accept(error);
         }
     }
 

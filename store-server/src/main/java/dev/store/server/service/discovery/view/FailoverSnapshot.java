@@ -3,6 +3,8 @@ package dev.store.server.service.discovery.view;
 import dev.store.api.v1.ServiceFailover;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.server.core.regions.RegionNames;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -24,7 +26,12 @@ public final class FailoverSnapshot {
     private final ServiceSnapshot snapshot;
 
     /** A standby's instances under the name of this service, by their original. The next snapshot reuses them. */
-    private final IdentityHashMap<LiveInstance, LiveInstance> renamed = new IdentityHashMap<>(0);
+    private final IdentityHashMap<LiveInstance, LiveInstance> renamed;
+
+    // The target's side. The next snapshot reuses it if only the local side has changed, as in a recovery.
+    private final @Nullable ServiceSnapshot target;
+    private final List<LiveInstance> remote;
+    private final ServiceSummary remoteCounts;
 
     FailoverSnapshot(
             ServiceSnapshot local,
@@ -33,19 +40,27 @@ public final class FailoverSnapshot {
             long revision) {
         ServiceFailover choice = local.summary().getFailover();
         targetName = storedName(local.name(), choice.getTarget());
-        ServiceSnapshot target = stored.apply(targetName);
-        List<LiveInstance> remote = usable(local.name(), choice.getTarget(), target)
-                .map(live -> RegionNames.isCopy(targetName) ? live : rename(live, local.name(), choice, before))
-                .toList();
+        target = stored.apply(targetName);
+        if (before != null && before.target == target && before.targetName.equals(targetName)) {
+            renamed = before.renamed;
+            remote = before.remote;
+            remoteCounts = before.remoteCounts;
+        } else {
+            renamed = new IdentityHashMap<>(0);
+            remote = usable(local.name(), choice.getTarget(), target)
+                    .map(live -> RegionNames.isCopy(targetName) ? live : rename(live, local.name(), choice, before))
+                    .toList();
+            HealthCounts counts = new HealthCounts();
+            remote.forEach(live -> counts.add(live, 1));
+            remoteCounts = counts.summary().build();
+        }
         ServiceSummary.Builder summary = local.summary().toBuilder();
         List<LiveInstance> instances = local.instances();
         // Until the leader has chosen again, a target without instances must not make things worse.
         if (!remote.isEmpty()) {
             instances = choice.getEvacuation() ? remote : merged(local, remote);
-            HealthCounts counts = new HealthCounts();
-            instances.forEach(live -> counts.add(live, 1));
             // A caller that preferred its own zone would overload the few instances that are left there.
-            summary = counts.summary()
+            summary = counts(instances, local)
                     .setService(local.name())
                     .setFailover(choice)
                     .setPolicy(local.policy().toBuilder().setNoZonePreference(true));
@@ -78,7 +93,32 @@ public final class FailoverSnapshot {
         return next;
     }
 
+    private ServiceSummary.Builder counts(List<LiveInstance> instances, ServiceSnapshot local) {
+        if (instances.size() != local.instances().size() + remote.size()) {
+            HealthCounts counts = new HealthCounts();
+            instances.forEach(live -> counts.add(live, 1));
+            return counts.summary();
+        }
+        ServiceSummary own = local.summary();
+        return ServiceSummary.newBuilder()
+                .setInstances(instances.size())
+                .setPassing(own.getPassing() + remoteCounts.getPassing())
+                .setWarning(own.getWarning() + remoteCounts.getWarning())
+                .setCritical(own.getCritical())
+                .setDraining(own.getDraining());
+    }
+
+    /** The nodes of a target have the same prefix, so they form one block, unless local nodes have that prefix too. */
     private static List<LiveInstance> merged(ServiceSnapshot local, List<LiveInstance> remote) {
+        int first = ServiceSnapshot.indexOf(local.instances(), remote.get(0).key());
+        if (first < 0
+                && first
+                        == ServiceSnapshot.indexOf(
+                                local.instances(), remote.get(remote.size() - 1).key())) {
+            List<LiveInstance> all = new ArrayList<>(local.instances());
+            all.addAll(-first - 1, remote);
+            return Collections.unmodifiableList(all);
+        }
         return Stream.concat(local.instances().stream(), remote.stream().filter(live -> local.find(live.key()) == null))
                 .sorted(Comparator.comparing(LiveInstance::key))
                 .toList();

@@ -31,6 +31,11 @@ public record ServiceViewDirectory(ServiceView view, boolean failsOver) implemen
     }
 
     @Override
+    public ServiceDirectory local() {
+        return new ServiceViewDirectory(view);
+    }
+
+    @Override
     public ServiceDirectory ofRegion(String region) {
         return new CopyDirectory(view, region);
     }

@@ -16,7 +16,11 @@ import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.core.records.ResolvedService;
+import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.traffic.TrafficPolicies;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +84,32 @@ class TransportSocketBuilderTest {
                 .isEmpty();
         assertThat(listener.getAddress().getSocketAddress().getPortValue()).isEqualTo(port);
         return listener.getFilterChains(0).hasTransportSocket();
+    }
+
+    /** A stub whose other methods return null. */
+    private static <T> T returning(Class<T> type, Map<String, Object> results) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> results.get(method.getName())));
+    }
+
+    @Test
+    void aServerKeepsItsTlsWhileItsCallersFailOverToOtherPorts() {
+        Encryption mode = Encryption.ENCRYPTION_PERMISSIVE;
+        ServiceDirectory local = returning(
+                ServiceDirectory.class,
+                Map.of("service", serviceState(mode, List.of(NEW), List.of(NEW)).service()));
+        ServiceDirectory called = returning(
+                ServiceDirectory.class,
+                Map.of("service", serviceState(mode, List.of(OLD), List.of(OLD)).service(), "local", local));
+        TrafficPolicies policies = returning(TrafficPolicies.class, Map.of());
+        XdsResourceCache cache = new XdsResourceCache(called, policies, null, null, NO_CA);
+
+        VersionedResource listener =
+                cache.get(ResourceKind.LISTENER, name("server:default/shop/0.0.0.0:90"), CERTIFIED, null, true);
+
+        assertThat(listener.resource().getValue().toStringUtf8()).contains("DownstreamTlsContext");
     }
 
     @Test

@@ -22,6 +22,8 @@ class FailoverChoiceTest {
             a new leader waits for its proof | 1 | true  | false | us:UNKNOWN          | '' | ''
             an evacuation                    | 2 | true  | true  | us:GOOD             | '' | us
             two evacuated regions            | 2 | true  | true  | us:DOUBTFUL         | us | ''
+            no evacuation to a standby       | 2 | true  | true  | service:b:GOOD      | '' | ''
+            a standby during an evacuation   | 0 | true  | true  | service:b:GOOD      | '' | service:b
             no target has instances          | 0 | false | false | ''                  | us | ''
             """)
     void chooses(
@@ -34,11 +36,12 @@ class FailoverChoiceTest {
             String expected) {
         List<FailoverChoice.Target> usable = Stream.of(targets.split(" +", -1))
                 .filter(target -> !target.isEmpty())
-                .map(target -> target.split(":", -1))
+                .map(target -> target.split(":(?=[A-Z])", -1))
                 .map(parts -> new FailoverChoice.Target(parts[0], FailoverChoice.Trust.valueOf(parts[1])))
                 .toList();
 
-        assertThat(new FailoverChoice(healthy, 2, serving, evacuated, usable).best(current))
+        FailoverChoice choice = new FailoverChoice(healthy, 2, serving, false, usable);
+        assertThat((evacuated ? choice.evacuating(current) : choice).best(current))
                 .isEqualTo(expected);
     }
 }
