@@ -1564,7 +1564,7 @@ type ServicePolicy struct {
 	// level 14, like the following fields.
 	Failover []string `protobuf:"bytes,8,rep,name=failover,proto3" json:"failover,omitempty"`
 	// The service fails over when fewer instances than this are healthy and not draining, 0 to 10,000; 0 means 1. If there is a
-	// default version, only its instances count.
+	// default version, only its instances count. A protected service fails over too.
 	FailoverMinHealthy int32 `protobuf:"varint,9,opt,name=failover_min_healthy,json=failoverMinHealthy,proto3" json:"failover_min_healthy,omitempty"`
 	// How long a better choice must have been available before callers move back to it, 0 to a day; 0 means 30,000 ms.
 	FailoverReturnMs int64 `protobuf:"varint,10,opt,name=failover_return_ms,json=failoverReturnMs,proto3" json:"failover_return_ms,omitempty"`

@@ -325,12 +325,14 @@ class ConfigOrigin(google.protobuf.message.Message):
     VERSION_FIELD_NUMBER: builtins.int
     REVISION_FIELD_NUMBER: builtins.int
     PRINCIPAL_FIELD_NUMBER: builtins.int
+    PUBLISHED_AT_MS_FIELD_NUMBER: builtins.int
     region: builtins.str
     """Its home."""
     version: builtins.int
-    """Its number, its revision and its publisher there."""
+    """Its number, its revision, its publisher and its time there."""
     revision: builtins.int
     principal: builtins.str
+    published_at_ms: builtins.int
     def __init__(
         self,
         *,
@@ -338,8 +340,9 @@ class ConfigOrigin(google.protobuf.message.Message):
         version: builtins.int = ...,
         revision: builtins.int = ...,
         principal: builtins.str = ...,
+        published_at_ms: builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["principal", b"principal", "region", b"region", "revision", b"revision", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["principal", b"principal", "published_at_ms", b"published_at_ms", "region", b"region", "revision", b"revision", "version", b"version"]) -> None: ...
 
 global___ConfigOrigin = ConfigOrigin
 

@@ -770,7 +770,7 @@ class ServicePolicy(google.protobuf.message.Message):
         """
     failover_min_healthy: builtins.int
     """The service fails over when fewer instances than this are healthy and not draining, 0 to 10,000; 0 means 1. If there is a
-    default version, only its instances count.
+    default version, only its instances count. A protected service fails over too.
     """
     failover_return_ms: builtins.int
     """How long a better choice must have been available before callers move back to it, 0 to a day; 0 means 30,000 ms."""

@@ -16,7 +16,7 @@ from store_client.v1 import config_pb2 as store_dot_v1_dot_config__pb2
 from store_client.v1 import discovery_pb2 as store_dot_v1_dot_discovery__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16store/v1/regions.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\x1a\x18store/v1/discovery.proto\"i\n\nRegionLink\x12\x0e\n\x06region\x18\x01 \x01(\t\x12\x11\n\tendpoints\x18\x02 \x03(\t\x12\x12\n\ncredential\x18\x03 \x01(\t\x12\x13\n\x0bserver_name\x18\x04 \x01(\t\x12\x0f\n\x07history\x18\x05 \x01(\t\"J\n\x0fRegionSelection\x12\x10\n\x08services\x18\x01 \x03(\t\x12\x0e\n\x06groups\x18\x02 \x03(\t\x12\x15\n\rsecret_groups\x18\x03 \x03(\t\"\x15\n\x13RegionStatusRequest\"\xf8\x01\n\x14RegionStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06region\x18\x02 \x01(\t\x12#\n\x05links\x18\x03 \x03(\x0b\x32\x14.store.v1.RegionLink\x12\'\n\x07imports\x18\x04 \x03(\x0b\x32\x16.store.v1.RegionImport\x12+\n\tfailovers\x18\x05 \x03(\x0b\x32\x18.store.v1.FailoverStatus\x12\x11\n\tevacuated\x18\x06 \x01(\x08\x12\x18\n\x10without_failover\x18\x07 \x01(\x05\"\xb4\x01\n\x0cRegionImport\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12&\n\x08services\x18\x04 \x01(\x0b\x32\x14.store.v1.CopyStatus\x12+\n\rconfiguration\x18\x05 \x01(\x0b\x32\x14.store.v1.CopyStatus\"\xf8\x01\n\nCopyStatus\x12)\n\x05state\x18\x01 \x01(\x0e\x32\x1a.store.v1.CopyStatus.State\x12\x13\n\x06\x61ge_ms\x18\x02 \x01(\x03H\x00\x88\x01\x01\x12\r\n\x05\x65rror\x18\x03 \x01(\t\x12\x0c\n\x04kept\x18\x04 \x03(\t\x12\x18\n\x10source_evacuated\x18\x05 \x01(\x08\"h\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x14\n\x10STATE_CONNECTING\x10\x01\x12\x0f\n\x0bSTATE_FRESH\x10\x02\x12\x0f\n\x0bSTATE_STALE\x10\x03\x12\x10\n\x0cSTATE_PAUSED\x10\x04\x42\t\n\x07_age_ms\"\x99\x01\n\x0e\x46\x61iloverStatus\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0f\n\x07service\x18\x02 \x01(\t\x12\x0f\n\x07targets\x18\x03 \x03(\t\x12)\n\x06\x61\x63tive\x18\x04 \x01(\x0b\x32\x19.store.v1.ServiceFailover\x12\x10\n\x08problems\x18\x05 \x03(\t\x12\x15\n\rnot_evacuated\x18\x06 \x01(\x08\"n\n\x0eSetLinkRequest\x12\"\n\x04link\x18\x01 \x01(\x0b\x32\x14.store.v1.RegionLink\x12\x0e\n\x06\x61\x63\x63\x65pt\x18\x02 \x01(\x08\x12\x0f\n\x07\x64ry_run\x18\x03 \x01(\x08\x12\x17\n\x0foverride_reason\x18\x04 \x01(\t\"\x95\x01\n\x0fSetLinkResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x17\n\x0fhistory_changed\x18\x02 \x01(\x08\x12.\n\x0b\x64ifferences\x18\x03 \x01(\x0b\x32\x19.store.v1.CopyDifferences\x12\x0f\n\x07history\x18\x04 \x01(\t\"\xa7\x01\n\x0f\x43opyDifferences\x12\x10\n\x08replaced\x18\x01 \x03(\t\x12\x0f\n\x07\x64\x65leted\x18\x02 \x03(\t\x12\x14\n\x0creplacements\x18\x03 \x01(\x05\x12\x11\n\tdeletions\x18\x04 \x01(\x05\x12\x11\n\tcreations\x18\x05 \x01(\x05\x12\x10\n\x08withheld\x18\x06 \x01(\x05\x12\x10\n\x08services\x18\x07 \x01(\x05\x12\x11\n\tinstances\x18\x08 \x01(\x05\"#\n\x11RemoveLinkRequest\x12\x0e\n\x06region\x18\x01 \x01(\t\">\n\x12RemoveLinkResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"\xa1\x01\n\x13RegionImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x12\x0f\n\x07\x64ry_run\x18\x05 \x01(\x08\x12\x17\n\x0foverride_reason\x18\x06 \x01(\t\"p\n\x14RegionImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12.\n\x0b\x64ifferences\x18\x02 \x01(\x0b\x32\x19.store.v1.CopyDifferences\"f\n\x13RegionDetachRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\"@\n\x14RegionDetachResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"_\n\x12RegionPauseRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x16\n\x0e\x61ll_namespaces\x18\x03 \x01(\x08\x12\x0e\n\x06paused\x18\x04 \x01(\x08\"S\n\x13RegionPauseResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x12\n\nnamespaces\x18\x02 \x03(\t\"$\n\x0f\x45vacuateRequest\x12\x11\n\tevacuated\x18\x01 \x01(\x08\"<\n\x10\x45vacuateResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"X\n\x15RegionDescribeRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12,\n\tselection\x18\x02 \x01(\x0b\x32\x19.store.v1.RegionSelection\"\xc8\x01\n\x16RegionDescribeResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x0f\n\x07history\x18\x03 \x01(\t\x12\x10\n\x08services\x18\x04 \x01(\x05\x12\x11\n\tinstances\x18\x05 \x01(\x05\x12\x16\n\x0einstance_bytes\x18\x06 \x01(\x03\x12&\n\x07\x65ntries\x18\x07 \x03(\x0b\x32\x15.store.v1.ConfigEntry\"\xc6\x01\n\x13RegionExportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x0f\n\x07history\x18\x03 \x01(\t\x12,\n\tselection\x18\x04 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12\x15\n\rseen_revision\x18\x05 \x01(\x03\x12\"\n\x05known\x18\x06 \x03(\x0b\x32\x13.store.v1.KnownCopy\x12\x12\n\nmore_known\x18\x07 \x01(\x08\":\n\tKnownCopy\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06schema\x18\x02 \x01(\x08\x12\x0f\n\x07version\x18\x03 \x01(\x06\"\x9f\x02\n\x14RegionExportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04more\x18\x02 \x01(\x08\x12\x11\n\tevacuated\x18\x03 \x01(\x08\x12-\n\x08services\x18\x04 \x03(\x0b\x32\x1b.store.v1.ServiceCopyChange\x12&\n\x07\x65ntries\x18\x05 \x03(\x0b\x32\x15.store.v1.ConfigEntry\x12#\n\x06\x61\x62sent\x18\x06 \x03(\x0b\x32\x13.store.v1.ConfigKey\x12\'\n\x07schemas\x18\x07 \x03(\x0b\x32\x16.store.v1.ConfigSchema\x12\x17\n\x0freviewed_groups\x18\x08 \x03(\t\"\xa6\x01\n\x11ServiceCopyChange\x12\x0f\n\x07service\x18\x01 \x01(\t\x12%\n\tinstances\x18\x02 \x03(\x0b\x32\x12.store.v1.Instance\x12&\n\x07removed\x18\x03 \x03(\x0b\x32\x15.store.v1.InstanceRef\x12\r\n\x05whole\x18\x04 \x01(\x08\x12\x11\n\tcontinues\x18\x05 \x01(\x08\x12\x0f\n\x07\x64\x65leted\x18\x06 \x01(\x08\x32\x92\x05\n\x07Regions\x12G\n\x06Status\x12\x1d.store.v1.RegionStatusRequest\x1a\x1e.store.v1.RegionStatusResponse\x12>\n\x07SetLink\x12\x18.store.v1.SetLinkRequest\x1a\x19.store.v1.SetLinkResponse\x12G\n\nRemoveLink\x12\x1b.store.v1.RemoveLinkRequest\x1a\x1c.store.v1.RemoveLinkResponse\x12G\n\x06Import\x12\x1d.store.v1.RegionImportRequest\x1a\x1e.store.v1.RegionImportResponse\x12G\n\x06\x44\x65tach\x12\x1d.store.v1.RegionDetachRequest\x1a\x1e.store.v1.RegionDetachResponse\x12\x44\n\x05Pause\x12\x1c.store.v1.RegionPauseRequest\x1a\x1d.store.v1.RegionPauseResponse\x12\x41\n\x08\x45vacuate\x12\x19.store.v1.EvacuateRequest\x1a\x1a.store.v1.EvacuateResponse\x12M\n\x08\x44\x65scribe\x12\x1f.store.v1.RegionDescribeRequest\x1a .store.v1.RegionDescribeResponse\x12K\n\x06\x45xport\x12\x1d.store.v1.RegionExportRequest\x1a\x1e.store.v1.RegionExportResponse(\x01\x30\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16store/v1/regions.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\x1a\x18store/v1/discovery.proto\"i\n\nRegionLink\x12\x0e\n\x06region\x18\x01 \x01(\t\x12\x11\n\tendpoints\x18\x02 \x03(\t\x12\x12\n\ncredential\x18\x03 \x01(\t\x12\x13\n\x0bserver_name\x18\x04 \x01(\t\x12\x0f\n\x07history\x18\x05 \x01(\t\"J\n\x0fRegionSelection\x12\x10\n\x08services\x18\x01 \x03(\t\x12\x0e\n\x06groups\x18\x02 \x03(\t\x12\x15\n\rsecret_groups\x18\x03 \x03(\t\"\x15\n\x13RegionStatusRequest\"\xf8\x01\n\x14RegionStatusResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06region\x18\x02 \x01(\t\x12#\n\x05links\x18\x03 \x03(\x0b\x32\x14.store.v1.RegionLink\x12\'\n\x07imports\x18\x04 \x03(\x0b\x32\x16.store.v1.RegionImport\x12+\n\tfailovers\x18\x05 \x03(\x0b\x32\x18.store.v1.FailoverStatus\x12\x11\n\tevacuated\x18\x06 \x01(\x08\x12\x18\n\x10without_failover\x18\x07 \x01(\x05\"\xb4\x01\n\x0cRegionImport\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12&\n\x08services\x18\x04 \x01(\x0b\x32\x14.store.v1.CopyStatus\x12+\n\rconfiguration\x18\x05 \x01(\x0b\x32\x14.store.v1.CopyStatus\"\xf8\x01\n\nCopyStatus\x12)\n\x05state\x18\x01 \x01(\x0e\x32\x1a.store.v1.CopyStatus.State\x12\x13\n\x06\x61ge_ms\x18\x02 \x01(\x03H\x00\x88\x01\x01\x12\r\n\x05\x65rror\x18\x03 \x01(\t\x12\x0c\n\x04kept\x18\x04 \x03(\t\x12\x18\n\x10source_evacuated\x18\x05 \x01(\x08\"h\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x14\n\x10STATE_CONNECTING\x10\x01\x12\x0f\n\x0bSTATE_FRESH\x10\x02\x12\x0f\n\x0bSTATE_STALE\x10\x03\x12\x10\n\x0cSTATE_PAUSED\x10\x04\x42\t\n\x07_age_ms\"\x99\x01\n\x0e\x46\x61iloverStatus\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0f\n\x07service\x18\x02 \x01(\t\x12\x0f\n\x07targets\x18\x03 \x03(\t\x12)\n\x06\x61\x63tive\x18\x04 \x01(\x0b\x32\x19.store.v1.ServiceFailover\x12\x10\n\x08problems\x18\x05 \x03(\t\x12\x15\n\rnot_evacuated\x18\x06 \x01(\x08\"\x82\x01\n\x0eSetLinkRequest\x12\"\n\x04link\x18\x01 \x01(\x0b\x32\x14.store.v1.RegionLink\x12\x0e\n\x06\x61\x63\x63\x65pt\x18\x02 \x01(\x08\x12\x0f\n\x07\x64ry_run\x18\x03 \x01(\x08\x12\x17\n\x0foverride_reason\x18\x04 \x01(\t\x12\x12\n\nnamespaces\x18\x05 \x03(\t\"\xbb\x01\n\x0fSetLinkResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x17\n\x0fhistory_changed\x18\x02 \x01(\x08\x12.\n\x0b\x64ifferences\x18\x03 \x01(\x0b\x32\x19.store.v1.CopyDifferences\x12\x0f\n\x07history\x18\x04 \x01(\t\x12\x12\n\nnamespaces\x18\x05 \x03(\t\x12\x10\n\x08problems\x18\x06 \x03(\t\"\xa7\x01\n\x0f\x43opyDifferences\x12\x10\n\x08replaced\x18\x01 \x03(\t\x12\x0f\n\x07\x64\x65leted\x18\x02 \x03(\t\x12\x14\n\x0creplacements\x18\x03 \x01(\x05\x12\x11\n\tdeletions\x18\x04 \x01(\x05\x12\x11\n\tcreations\x18\x05 \x01(\x05\x12\x10\n\x08withheld\x18\x06 \x01(\x05\x12\x10\n\x08services\x18\x07 \x01(\x05\x12\x11\n\tinstances\x18\x08 \x01(\x05\"#\n\x11RemoveLinkRequest\x12\x0e\n\x06region\x18\x01 \x01(\t\">\n\x12RemoveLinkResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"\xa1\x01\n\x13RegionImportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x12\x0f\n\x07\x64ry_run\x18\x05 \x01(\x08\x12\x17\n\x0foverride_reason\x18\x06 \x01(\t\"p\n\x14RegionImportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12.\n\x0b\x64ifferences\x18\x02 \x01(\x0b\x32\x19.store.v1.CopyDifferences\"f\n\x13RegionDetachRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12,\n\tselection\x18\x03 \x01(\x0b\x32\x19.store.v1.RegionSelection\"@\n\x14RegionDetachResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"_\n\x12RegionPauseRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x16\n\x0e\x61ll_namespaces\x18\x03 \x01(\x08\x12\x0e\n\x06paused\x18\x04 \x01(\x08\"S\n\x13RegionPauseResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x12\n\nnamespaces\x18\x02 \x03(\t\"$\n\x0f\x45vacuateRequest\x12\x11\n\tevacuated\x18\x01 \x01(\x08\"<\n\x10\x45vacuateResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\"X\n\x15RegionDescribeRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12,\n\tselection\x18\x02 \x01(\x0b\x32\x19.store.v1.RegionSelection\"\xee\x01\n\x16RegionDescribeResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x0f\n\x07history\x18\x03 \x01(\t\x12\x10\n\x08services\x18\x04 \x01(\x05\x12\x11\n\tinstances\x18\x05 \x01(\x05\x12\x16\n\x0einstance_bytes\x18\x06 \x01(\x03\x12&\n\x07\x65ntries\x18\x07 \x03(\x0b\x32\x15.store.v1.ConfigEntry\x12$\n\x07schemas\x18\x08 \x03(\x0b\x32\x13.store.v1.KnownCopy\"\xc6\x01\n\x13RegionExportRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x0e\n\x06region\x18\x02 \x01(\t\x12\x0f\n\x07history\x18\x03 \x01(\t\x12,\n\tselection\x18\x04 \x01(\x0b\x32\x19.store.v1.RegionSelection\x12\x15\n\rseen_revision\x18\x05 \x01(\x03\x12\"\n\x05known\x18\x06 \x03(\x0b\x32\x13.store.v1.KnownCopy\x12\x12\n\nmore_known\x18\x07 \x01(\x08\"S\n\tKnownCopy\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06schema\x18\x02 \x01(\x08\x12\x0f\n\x07version\x18\x03 \x01(\x06\x12\x17\n\x0fpublished_at_ms\x18\x04 \x01(\x03\"\x9f\x02\n\x14RegionExportResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0c\n\x04more\x18\x02 \x01(\x08\x12\x11\n\tevacuated\x18\x03 \x01(\x08\x12-\n\x08services\x18\x04 \x03(\x0b\x32\x1b.store.v1.ServiceCopyChange\x12&\n\x07\x65ntries\x18\x05 \x03(\x0b\x32\x15.store.v1.ConfigEntry\x12#\n\x06\x61\x62sent\x18\x06 \x03(\x0b\x32\x13.store.v1.ConfigKey\x12\'\n\x07schemas\x18\x07 \x03(\x0b\x32\x16.store.v1.ConfigSchema\x12\x17\n\x0freviewed_groups\x18\x08 \x03(\t\"\xa6\x01\n\x11ServiceCopyChange\x12\x0f\n\x07service\x18\x01 \x01(\t\x12%\n\tinstances\x18\x02 \x03(\x0b\x32\x12.store.v1.Instance\x12&\n\x07removed\x18\x03 \x03(\x0b\x32\x15.store.v1.InstanceRef\x12\r\n\x05whole\x18\x04 \x01(\x08\x12\x11\n\tcontinues\x18\x05 \x01(\x08\x12\x0f\n\x07\x64\x65leted\x18\x06 \x01(\x08\x32\x92\x05\n\x07Regions\x12G\n\x06Status\x12\x1d.store.v1.RegionStatusRequest\x1a\x1e.store.v1.RegionStatusResponse\x12>\n\x07SetLink\x12\x18.store.v1.SetLinkRequest\x1a\x19.store.v1.SetLinkResponse\x12G\n\nRemoveLink\x12\x1b.store.v1.RemoveLinkRequest\x1a\x1c.store.v1.RemoveLinkResponse\x12G\n\x06Import\x12\x1d.store.v1.RegionImportRequest\x1a\x1e.store.v1.RegionImportResponse\x12G\n\x06\x44\x65tach\x12\x1d.store.v1.RegionDetachRequest\x1a\x1e.store.v1.RegionDetachResponse\x12\x44\n\x05Pause\x12\x1c.store.v1.RegionPauseRequest\x1a\x1d.store.v1.RegionPauseResponse\x12\x41\n\x08\x45vacuate\x12\x19.store.v1.EvacuateRequest\x1a\x1a.store.v1.EvacuateResponse\x12M\n\x08\x44\x65scribe\x12\x1f.store.v1.RegionDescribeRequest\x1a .store.v1.RegionDescribeResponse\x12K\n\x06\x45xport\x12\x1d.store.v1.RegionExportRequest\x1a\x1e.store.v1.RegionExportResponse(\x01\x30\x01\x42\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'store_client.v1.regions_pb2', globals())
@@ -40,44 +40,44 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _COPYSTATUS_STATE._serialized_end=986
   _FAILOVERSTATUS._serialized_start=1000
   _FAILOVERSTATUS._serialized_end=1153
-  _SETLINKREQUEST._serialized_start=1155
-  _SETLINKREQUEST._serialized_end=1265
-  _SETLINKRESPONSE._serialized_start=1268
-  _SETLINKRESPONSE._serialized_end=1417
-  _COPYDIFFERENCES._serialized_start=1420
-  _COPYDIFFERENCES._serialized_end=1587
-  _REMOVELINKREQUEST._serialized_start=1589
-  _REMOVELINKREQUEST._serialized_end=1624
-  _REMOVELINKRESPONSE._serialized_start=1626
-  _REMOVELINKRESPONSE._serialized_end=1688
-  _REGIONIMPORTREQUEST._serialized_start=1691
-  _REGIONIMPORTREQUEST._serialized_end=1852
-  _REGIONIMPORTRESPONSE._serialized_start=1854
-  _REGIONIMPORTRESPONSE._serialized_end=1966
-  _REGIONDETACHREQUEST._serialized_start=1968
-  _REGIONDETACHREQUEST._serialized_end=2070
-  _REGIONDETACHRESPONSE._serialized_start=2072
-  _REGIONDETACHRESPONSE._serialized_end=2136
-  _REGIONPAUSEREQUEST._serialized_start=2138
-  _REGIONPAUSEREQUEST._serialized_end=2233
-  _REGIONPAUSERESPONSE._serialized_start=2235
-  _REGIONPAUSERESPONSE._serialized_end=2318
-  _EVACUATEREQUEST._serialized_start=2320
-  _EVACUATEREQUEST._serialized_end=2356
-  _EVACUATERESPONSE._serialized_start=2358
-  _EVACUATERESPONSE._serialized_end=2418
-  _REGIONDESCRIBEREQUEST._serialized_start=2420
-  _REGIONDESCRIBEREQUEST._serialized_end=2508
-  _REGIONDESCRIBERESPONSE._serialized_start=2511
-  _REGIONDESCRIBERESPONSE._serialized_end=2711
-  _REGIONEXPORTREQUEST._serialized_start=2714
-  _REGIONEXPORTREQUEST._serialized_end=2912
-  _KNOWNCOPY._serialized_start=2914
-  _KNOWNCOPY._serialized_end=2972
-  _REGIONEXPORTRESPONSE._serialized_start=2975
-  _REGIONEXPORTRESPONSE._serialized_end=3262
-  _SERVICECOPYCHANGE._serialized_start=3265
-  _SERVICECOPYCHANGE._serialized_end=3431
-  _REGIONS._serialized_start=3434
-  _REGIONS._serialized_end=4092
+  _SETLINKREQUEST._serialized_start=1156
+  _SETLINKREQUEST._serialized_end=1286
+  _SETLINKRESPONSE._serialized_start=1289
+  _SETLINKRESPONSE._serialized_end=1476
+  _COPYDIFFERENCES._serialized_start=1479
+  _COPYDIFFERENCES._serialized_end=1646
+  _REMOVELINKREQUEST._serialized_start=1648
+  _REMOVELINKREQUEST._serialized_end=1683
+  _REMOVELINKRESPONSE._serialized_start=1685
+  _REMOVELINKRESPONSE._serialized_end=1747
+  _REGIONIMPORTREQUEST._serialized_start=1750
+  _REGIONIMPORTREQUEST._serialized_end=1911
+  _REGIONIMPORTRESPONSE._serialized_start=1913
+  _REGIONIMPORTRESPONSE._serialized_end=2025
+  _REGIONDETACHREQUEST._serialized_start=2027
+  _REGIONDETACHREQUEST._serialized_end=2129
+  _REGIONDETACHRESPONSE._serialized_start=2131
+  _REGIONDETACHRESPONSE._serialized_end=2195
+  _REGIONPAUSEREQUEST._serialized_start=2197
+  _REGIONPAUSEREQUEST._serialized_end=2292
+  _REGIONPAUSERESPONSE._serialized_start=2294
+  _REGIONPAUSERESPONSE._serialized_end=2377
+  _EVACUATEREQUEST._serialized_start=2379
+  _EVACUATEREQUEST._serialized_end=2415
+  _EVACUATERESPONSE._serialized_start=2417
+  _EVACUATERESPONSE._serialized_end=2477
+  _REGIONDESCRIBEREQUEST._serialized_start=2479
+  _REGIONDESCRIBEREQUEST._serialized_end=2567
+  _REGIONDESCRIBERESPONSE._serialized_start=2570
+  _REGIONDESCRIBERESPONSE._serialized_end=2808
+  _REGIONEXPORTREQUEST._serialized_start=2811
+  _REGIONEXPORTREQUEST._serialized_end=3009
+  _KNOWNCOPY._serialized_start=3011
+  _KNOWNCOPY._serialized_end=3094
+  _REGIONEXPORTRESPONSE._serialized_start=3097
+  _REGIONEXPORTRESPONSE._serialized_end=3384
+  _SERVICECOPYCHANGE._serialized_start=3387
+  _SERVICECOPYCHANGE._serialized_end=3553
+  _REGIONS._serialized_start=3556
+  _REGIONS._serialized_end=4214
 # @@protoc_insertion_point(module_scope)

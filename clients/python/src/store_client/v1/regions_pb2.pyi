@@ -283,17 +283,21 @@ class SetLinkRequest(google.protobuf.message.Message):
     ACCEPT_FIELD_NUMBER: builtins.int
     DRY_RUN_FIELD_NUMBER: builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: builtins.int
+    NAMESPACES_FIELD_NUMBER: builtins.int
     @property
     def link(self) -> global___RegionLink:
         """If it has no endpoints, the link must exist, and keeps its settings."""
     accept: builtins.bool
-    """Pins the history that the source has now, and makes all copies equal to the source, even if that deletes entries. If
-    `link.history` is set, the source must still have it.
+    """Pins the history that the source has now, and makes the copies equal to the source, even if that deletes entries. It
+    ends their pauses. If `link.history` is set, the source must still have it.
     """
     dry_run: builtins.bool
     """Only returns the history and the differences."""
     override_reason: builtins.str
     """With `accept`, as in RegionImportRequest."""
+    @property
+    def namespaces(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """With `accept`: only the imports of these namespaces; empty means all. If the history has changed, the others stay stopped."""
     def __init__(
         self,
         *,
@@ -301,9 +305,10 @@ class SetLinkRequest(google.protobuf.message.Message):
         accept: builtins.bool = ...,
         dry_run: builtins.bool = ...,
         override_reason: builtins.str = ...,
+        namespaces: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["link", b"link"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["accept", b"accept", "dry_run", b"dry_run", "link", b"link", "override_reason", b"override_reason"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["accept", b"accept", "dry_run", b"dry_run", "link", b"link", "namespaces", b"namespaces", "override_reason", b"override_reason"]) -> None: ...
 
 global___SetLinkRequest = SetLinkRequest
 
@@ -315,6 +320,8 @@ class SetLinkResponse(google.protobuf.message.Message):
     HISTORY_CHANGED_FIELD_NUMBER: builtins.int
     DIFFERENCES_FIELD_NUMBER: builtins.int
     HISTORY_FIELD_NUMBER: builtins.int
+    NAMESPACES_FIELD_NUMBER: builtins.int
+    PROBLEMS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     history_changed: builtins.bool
@@ -324,6 +331,12 @@ class SetLinkResponse(google.protobuf.message.Message):
         """With `accept` or `dry_run`."""
     history: builtins.str
     """The history that the source has."""
+    @property
+    def namespaces(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The namespaces that the differences cover."""
+    @property
+    def problems(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The imports that could not be compared, and why. They are treated like those that the request did not name."""
     def __init__(
         self,
         *,
@@ -331,15 +344,17 @@ class SetLinkResponse(google.protobuf.message.Message):
         history_changed: builtins.bool = ...,
         differences: global___CopyDifferences | None = ...,
         history: builtins.str = ...,
+        namespaces: collections.abc.Iterable[builtins.str] | None = ...,
+        problems: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header", "history", b"history", "history_changed", b"history_changed"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header", "history", b"history", "history_changed", b"history_changed", "namespaces", b"namespaces", "problems", b"problems"]) -> None: ...
 
 global___SetLinkResponse = SetLinkResponse
 
 @typing_extensions.final
 class CopyDifferences(google.protobuf.message.Message):
-    """What a copy would change. Each list names up to 1,000 entries, as NAMESPACE: GROUP/NAME."""
+    """What a copy would change. Each list names up to 1,000 entries and schemas, as "NAMESPACE: GROUP/NAME" and "NAMESPACE: schema GROUP/"."""
 
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
@@ -625,6 +640,7 @@ class RegionDescribeResponse(google.protobuf.message.Message):
     INSTANCES_FIELD_NUMBER: builtins.int
     INSTANCE_BYTES_FIELD_NUMBER: builtins.int
     ENTRIES_FIELD_NUMBER: builtins.int
+    SCHEMAS_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     region: builtins.str
@@ -635,6 +651,8 @@ class RegionDescribeResponse(google.protobuf.message.Message):
     @property
     def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigEntry]:
         """The newest versions, with only their key, checksum, size and `secret`."""
+    @property
+    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownCopy]: ...
     def __init__(
         self,
         *,
@@ -645,9 +663,10 @@ class RegionDescribeResponse(google.protobuf.message.Message):
         instances: builtins.int = ...,
         instance_bytes: builtins.int = ...,
         entries: collections.abc.Iterable[store_client.v1.config_pb2.ConfigEntry] | None = ...,
+        schemas: collections.abc.Iterable[global___KnownCopy] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "region", b"region", "services", b"services"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "region", b"region", "schemas", b"schemas", "services", b"services"]) -> None: ...
 
 global___RegionDescribeResponse = RegionDescribeResponse
 
@@ -669,7 +688,9 @@ class RegionExportRequest(google.protobuf.message.Message):
     @property
     def selection(self) -> global___RegionSelection: ...
     seen_revision: builtins.int
-    """The highest revision of the source that the copy has seen. The call fails with LINK_FAILED if the source is behind it."""
+    """The highest revision of the source that the copy has seen. The call fails with LINK_FAILED and the detail `went_back` if the
+    source is behind it, or behind a known version.
+    """
     @property
     def known(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownCopy]:
         """What the copy has, in the first requests of a stream; at most 4,000 in each."""
@@ -700,19 +721,23 @@ class KnownCopy(google.protobuf.message.Message):
     NAME_FIELD_NUMBER: builtins.int
     SCHEMA_FIELD_NUMBER: builtins.int
     VERSION_FIELD_NUMBER: builtins.int
+    PUBLISHED_AT_MS_FIELD_NUMBER: builtins.int
     name: builtins.str
     """SERVICE, GROUP/NAME, or GROUP/ for the schema of a group."""
     schema: builtins.bool
     version: builtins.int
     """The source's revision of an entry's version, or a checksum of a service or a schema; 0 if unknown."""
+    published_at_ms: builtins.int
+    """When the source published that version. It tells apart the versions that a source on an old disk gives the same revision."""
     def __init__(
         self,
         *,
         name: builtins.str = ...,
         schema: builtins.bool = ...,
         version: builtins.int = ...,
+        published_at_ms: builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "schema", b"schema", "version", b"version"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "published_at_ms", b"published_at_ms", "schema", b"schema", "version", b"version"]) -> None: ...
 
 global___KnownCopy = KnownCopy
 

@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.raft.v1.RegionLinkRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -58,6 +59,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.ZnodesGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.BackupPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.KeyringPeerGrpc.getServiceDescriptor(),
+dev.store.server.core.peer.v1.RegionPeerGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.XdsPeerGrpc.getServiceDescriptor(),
@@ -79,6 +81,7 @@ class ReleasedProtosTest {
             ChangeRequestRecord.getDescriptor().getFile(),
             HealthReport.getDescriptor().getFile(),
             ZnodeRecord.getDescriptor().getFile(),
+RegionLinkRecord.getDescriptor().getFile(),
             LockOwnerRecord.getDescriptor().getFile());
 
     private final Set<FileDescriptor> seen = new HashSet<>();

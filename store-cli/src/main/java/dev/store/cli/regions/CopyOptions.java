@@ -1,5 +1,6 @@
 package dev.store.cli.regions;
 
+import java.util.ArrayList;
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.RegionImport;
@@ -108,22 +109,32 @@ final class CopyOptions {
         }
     }
 
-    /** Makes all copies of a link equal to its source, whatever its history, after showing the differences. */
+    /** Makes the copies of a link equal to its source, whatever its history, after showing the differences. */
     int accept(LinkCommand command, BlockingClient client, RegionLink link) throws IOException {
         waitMillis();
         SetLinkRequest.Builder request =
                 SetLinkRequest.newBuilder().setLink(link).setAccept(true).setOverrideReason(override);
-        SetLinkResponse response = client.unary(
+if (command.cluster.hasNamespaceOption()) {
+request.addNamespaces(command.namedNamespace());
+}
+SetLinkResponse response = client.unary(
                 RegionMethods.setLink(), request.clone().setDryRun(true).build());
         if (response.getHistoryChanged()) {
             command.say("region " + command.region + " was restored or rebuilt");
         }
-        if (confirm(command, response.getDifferences())) {
-            request.getLinkBuilder().setHistory(response.getHistory());
+        List<String> problems = new ArrayList<>(response.getProblemsList());
+if (confirm(command, response.getDifferences()) && (problems.isEmpty() || response.getNamespacesCount() > 0)) { request.getLinkBuilder().setHistory(response.getHistory());
+if (!problems.isEmpty()) {
+request.clearNamespaces().addAllNamespaces(response.getNamespacesList());
+}
             response = client.unary(RegionMethods.setLink(), request.build());
 
-            await(command, client, RegionText::parts);
-        }
+            problems.addAll(response.getProblemsList());
+List<String> accepted = response.getNamespacesList();
+await(command, client, one -> accepted.contains(one.getNamespace()) ? RegionText.parts(one) : List.of()); }
+if (!problems.isEmpty()) {
+throw new LocalFailure("LINK_FAILED", "left out " + String.join("; ", problems), "Correct that, and repeat the command with --namespace.", ExitCode.NO);
+}
         return command.finish(response.getHeader(), response.getDifferences());
     }
 

@@ -1,5 +1,6 @@
 package dev.store.cli.regions;
 
+import java.util.List;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.CopyStatus;
@@ -65,6 +66,10 @@ final class RegionDetach extends LinkCommand {
         if (selection.getGroupsCount() > 0 && present.hasConfiguration()) {
             say("make " + String.join(", ", selection.getGroupsList()) + " writable here: "
                     + lastContact(present.getConfiguration()));
+List<String> plain = selection.getGroupsList().stream().filter(group -> !present.getSelection().getSecretGroupsList().contains(group)).toList();
+if (!plain.isEmpty()) {
+say("the secrets of " + String.join(", ", plain) + ", if there are any, were never copied");
+}
         }
         if (selection.getServicesCount() > 0) {
             say("delete the copies of " + String.join(", ", selection.getServicesList())

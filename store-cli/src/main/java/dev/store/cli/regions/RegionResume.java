@@ -25,7 +25,7 @@ final class RegionResume extends LinkCommand {
             names = "--accept",
             order = 1,
             description =
-                    "Make the copies of all namespaces equal to the source, even if it is older or lacks entries.")
+                    "Make the copies equal to the source, even if it is older or lacks entries.")
     boolean accept;
 
     @Mixin

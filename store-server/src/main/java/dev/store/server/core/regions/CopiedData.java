@@ -62,10 +62,7 @@ public interface CopiedData {
         /** Completes a round, and returns why the copy still differs from the source; empty if it does not. */
         String finishRound();
 
-        /** The groups that the last round could not write. */
-        default Set<String> heldGroups() {
-            return Set.of();
-        }
+        
 
         /** The items that stay in the copy although the source no longer provides them. */
         default List<String> kept() {

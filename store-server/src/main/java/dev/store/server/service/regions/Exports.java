@@ -1,5 +1,6 @@
 package dev.store.server.service.regions;
 
+import dev.store.server.core.regions.WentBack;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.RegionDescribeRequest;
@@ -81,7 +82,7 @@ final class Exports {
         for (String group : selection.getGroupsList()) {
             context.regions().home(namespace, group).ifPresent(home -> {
                 throw RegionContext.failed("group " + group + " is itself a copy in region "
-                        + context.regions().own() + "; its home is region " + home);
+                        + context.regions().own() + "; its home is region " + home + ". An import stops until it detaches that group");
             });
         }
     }
@@ -158,9 +159,8 @@ final class Exports {
                 throw RegionContext.failed("the link's endpoints lead to a member whose cluster.region is \""
                         + context.regions().own() + "\"");
             }
-            if (!request.getHistory().equals(context.history()) || request.getSeenRevision() > revision) {
-                throw RegionContext.otherHistory(context.regions().own());
-            }
+            if (!request.getHistory().equals(context.history())) { throw RegionContext.otherHistory(context.regions().own()); }
+if (request.getSeenRevision() > revision) { throw WentBack.error(context.regions().own()); }
         }
 
         private CompletableFuture<RegionExportResponse> poll(

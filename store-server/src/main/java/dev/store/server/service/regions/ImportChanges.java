@@ -1,5 +1,8 @@
 package dev.store.server.service.regions;
 
+import java.time.Duration;
+import dev.store.api.v1.SetLinkResponse;
+import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
@@ -47,7 +50,8 @@ import java.util.stream.Stream;
 /** Changes what the namespaces import. Everything is checked before the first write. The methods block. */
 record ImportChanges(RegionContext context, SourceClients sources) {
 
-    private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethodName();
+    private static final Duration AGREEMENT = Duration.ofMinutes(10);
+private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethodName();
 
     /** Waits until the views are current, and returns their revision. */
     long begin() {
@@ -77,26 +81,15 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                 0,
                 RegionLimits.IMPORTS);
         requireSafe(id, link, added);
-        if (before.value().getPaused()
-                && (request.getReplace() || !request.getOverrideReason().isBlank())) {
-            // The agreement would apply to a later state, which the operator has not seen.
-            throw RegionContext.failed(id + " is paused; run \"store region resume\" first");
-        }
-        requireClearance(caller, id, groups, request.getOverrideReason());
+requireRunning(id, before.value(), request);
+requireClearance(caller, id, groups, request.getOverrideReason());
         CopyDifferences.Builder differences = CopyDifferences.newBuilder();
         try (StoreClient source = sources.open(link)) {
             List<String> secret = Selections.without(
                     selection.getSecretGroupsList(),
                     Selections.without(selection.getGroupsList(), added.getGroupsList()));
-            compare(
-                    source,
-                    link,
-                    id,
-                    added.toBuilder()
-                            .clearSecretGroups()
-                            .addAllSecretGroups(secret)
-                            .build(),
-                    differences);
+            RegionSelection compared = added.toBuilder().clearSecretGroups().addAllSecretGroups(secret).build();
+requireRoom(id, compare(source, link, id, compared, differences));
         }
         if (!request.getReplace()) {
             groups.forEach(group -> requireEmpty(id, group));
@@ -117,6 +110,20 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                 .setDifferences(differences)
                 .build();
     }
+
+    private void requireRunning(ImportId id, RegionImportRecord before, RegionImportRequest request) {
+for (ImportId.Part part : ImportId.Part.values()) {
+if (context.regions().sync(id, part).value().getSourceRevision() == WentBack.UNREACHABLE_REVISION) {
+throw WentBack.error(id.region());
+}
+}
+
+        if (before.getPaused()
+                && (request.getReplace() || !request.getOverrideReason().isBlank())) {
+            // The agreement would apply to a later state, which the operator has not seen.
+            throw RegionContext.failed(id + " is paused; run \"store region resume\" first");
+        }
+        }
 
     private void requireSafe(ImportId id, RegionLink link, RegionSelection added) {
         for (String group : added.getGroupsList()) {
@@ -152,12 +159,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                     .anyMatch(key ->
                             view.get(Scope.records(id.namespace()).key(key), 0).isPresent());
             if (ruled && overrideReason.isBlank()) {
-                throw new StoreException(
-                        ErrorCode.APPROVAL_REQUIRED,
-                        "group " + group
-                                + " has an approval rule here, which its first copy must override (--override)",
-                        Map.of("group", group),
-                        null);
+                throw RegionContext.failed("group " + group + " has an approval rule here, which its first copy must override (--override REASON)");
             }
         }
     }
@@ -185,8 +187,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         }
     }
 
-    /** Adds the differences to the source. Fails if the source refuses the selection, or if the quota has no room for it. */
-    private void compare(
+    /** Adds the differences to the source. Fails if the source refuses the selection. */ private CopiedData.Growth compare(
             StoreClient source,
             RegionLink link,
             ImportId id,
@@ -203,7 +204,10 @@ record ImportChanges(RegionContext context, SourceClients sources) {
             keys += growth.keys();
             bytes += growth.bytes();
         }
-        for (ImportLimit limit : context.server().quotas().limits(id.namespace(), keys, bytes, 0)) {
+        return new CopiedData.Growth(keys, bytes); }
+
+private void requireRoom(ImportId id, CopiedData.Growth growth) {
+for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth.keys(), growth.bytes(), 0)) {
             if (limit.getNeeded() > Math.max(0, limit.getFree())) {
                 throw new StoreException(
                         ErrorCode.QUOTA_EXCEEDED,
@@ -213,26 +217,46 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         }
     }
 
-    /** Compares all imports from a source and, unless this is a dry run, lets their next copy make them equal to it. */
-    CopyDifferences accept(Caller caller, StoreClient source, RegionLink link, SetLinkRequest request) {
-        CopyDifferences.Builder differences = CopyDifferences.newBuilder();
-        Map<ImportId, RegionView.Stored<RegionImportRecord>> all =
-                Maps.toMap(of(link.getRegion()), context.regions()::imported);
+    /** Compares the imports from a source and, unless this is a dry run, lets their next copy make them equal to it. */
+    void accept(Caller caller, StoreClient source, RegionLink link, SetLinkRequest request, SetLinkResponse.Builder response) {
+        Requests.between("namespaces", request.getNamespacesCount(), 0, RegionLimits.IMPORTS);
+        Map<ImportId, RegionView.Stored<RegionImportRecord>> all = Maps.toMap(of(link.getRegion()), context.regions()::imported);
         all.forEach((id, settings) -> {
-            requireClearance(caller, id, settings.value().getSelection().getGroupsList(), request.getOverrideReason());
-            compare(source, link, id, settings.value().getSelection(), differences);
+            if (request.getNamespacesCount() == 0 || request.getNamespacesList().contains(id.namespace())) {
+                requireClearance(caller, id, settings.value().getSelection().getGroupsList(), request.getOverrideReason());
+                CopyDifferences.Builder differences = response.getDifferences().toBuilder();
+                try {
+                    var unused = compare(source, link, id, settings.value().getSelection(), differences);
+                    response.setDifferences(differences).addNamespaces(id.namespace());
+                } catch (StoreException e) {
+                    response.addProblems(id + ": " + e.getMessage());
+                }
+            }
         });
-        if (!request.getDryRun()) {
-            all.forEach((id, before) -> {
+        if (request.getDryRun()) {
+            return;
+        }
+        all.forEach((id, before) -> {
+            if (response.getNamespacesList().contains(id.namespace())) {
                 List<String> groups = before.value().getSelection().getGroupsList();
                 long revision = context.server().records().reached();
-                RegionImportRecord after = accepting(id, before.value(), groups, request.getOverrideReason(), revision)
-                        .setPaused(false)
-                        .build();
+                RegionImportRecord after = accepting(id, before.value(), groups, request.getOverrideReason(), revision).setPaused(false).build();
                 commit(command(caller, id, before, after, true));
-            });
+            } else if (response.getHistoryChanged()) {
+                stop(caller, id, before.value().getSelection());
+            }
+        });
+    }
+
+    /** Keeps an import from following a history that an operator has accepted only for others. */
+    private void stop(Caller caller, ImportId id, RegionSelection selection) {
+        RecordCommand command = RecordCommand.by(caller.in(id.namespace()));
+        for (ImportId.Part part : ImportId.Part.values()) {
+            if (part.isIn(selection)) {
+                command.put(id.syncKey(part), context.regions().sync(id, part).value().toBuilder().setSourceRevision(WentBack.UNREACHABLE_REVISION).build());
+            }
         }
-        return differences.build();
+        commit(command);
     }
 
     /** An earlier agreement that no copy has used yet stays, unless it would gain or lose an override. */
@@ -256,7 +280,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         return before.toBuilder()
                 .clearAcceptedGroups()
                 .addAllAcceptedGroups(Selections.union(earlier, groups))
-                .setAcceptedAt(revision)
+                .setAcceptedAt(revision).setAcceptedUntilMs(System.currentTimeMillis() + AGREEMENT.toMillis())
                 .setOverrideReason(overrideReason.strip());
     }
 

@@ -1,5 +1,6 @@
 package dev.store.server.service.regions;
 
+import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
@@ -60,8 +61,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     private long seenRevision;
     private boolean complete;
 
-    /** The accepted groups that are still held; null until a round has ended. */
-    private @Nullable List<String> heldGroups;
+    private boolean compared;
 
     ImportSession(
             RegionLink link,
@@ -139,10 +139,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
             copy.apply(response);
             if (!response.getMore()) {
                 String problem = copy.finishRound();
-                heldGroups = copy.heldGroups().stream()
-                        .filter(fence::isAccepted)
-                        .sorted()
-                        .toList();
+                compared = true;
                 if (problem.isEmpty()) {
                     // The proof of a replaced session says nothing about the import as it is now.
                     fence.requireHeld();
@@ -164,10 +161,9 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
         RegionSyncRecord.Builder next =
                 stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
-        if (heldGroups != null) {
+        if (compared) {
             next.setAcceptedAt(fence.settings().value().getAcceptedAt())
-                    .clearHeldGroups()
-                    .addAllHeldGroups(heldGroups);
+                    ;
         }
         boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
         if (due || !next.build().equals(stored)) {
@@ -203,7 +199,11 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     @Override
     public void onInterrupted(StoreException cause) {
         stream = null;
-        progress.failed(SourceClients.explain(link.getRegion(), cause));
+if (WentBack.is(cause) && seenRevision != WentBack.UNREACHABLE_REVISION) {
+seenRevision = WentBack.UNREACHABLE_REVISION;
+writing(() -> fence.record(fence.sync().toBuilder().setSourceRevision(seenRevision).build()));
+}
+progress.failed(SourceClients.explain(link.getRegion(), cause));
     }
 
     @Override

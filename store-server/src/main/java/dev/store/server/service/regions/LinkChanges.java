@@ -49,7 +49,7 @@ record LinkChanges(RegionContext context, SourceClients sources, ImportChanges i
             }
             RegionLink pinned = link.toBuilder().setHistory(history).build();
             if (request.getAccept() || request.getDryRun()) {
-                response.setDifferences(imports.accept(caller, source, pinned, request));
+                imports.accept(caller, source, pinned, request, response);
             }
             long revision = request.getDryRun()
                     ? context.server().records().reached()

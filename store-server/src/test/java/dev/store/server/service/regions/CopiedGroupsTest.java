@@ -194,20 +194,18 @@ class CopiedGroupsTest extends TwoRegions {
     }
 
     @Test
-    void aHeldGroupDoesNotProlongTheAgreementToDeleteInAnother() {
+    void aHeldGroupDoesNotProlongTheAgreementToDelete() {
         us.publish("local/db", "host: us-db");
         us.publish("held/app", "url: ${local/db:host}");
-        us.publish("shared/a", "a: 1");
-        eu.regions().import_(eu.importRequest(us, groups("shared", "held")).build());
+        us.publish("held/keep", "a: 1"); eu.publish("held/keep", "a: 1"); us.publish("shared/a", "a: 1"); eu.regions().import_(eu.importRequest(us, groups("shared", "held")).setReplace(true).build());
         eu.awaitError(us, "group held is held");
 
         duringOutage(() -> {
             us.delete("shared/a");
-            purge(us, "shared/a");
-            eu.publish("local/db", "host: eu-db");
+            purge(us, "shared/a"); us.delete("held/keep"); purge(us, "held/keep"); eu.publish("local/db", "host: eu-db");
         });
 
-        assertThat(eu.entries()).containsKeys("shared/a", "held/app");
+        assertThat(eu.entries()).containsKeys("shared/a", "held/app", "held/keep");
     }
 
     @Test
@@ -336,7 +334,20 @@ class CopiedGroupsTest extends TwoRegions {
     }
 
     @Test
-    void schemasAreCopiedEvenIfForcedAndApplyAfterADetach() {
+void aGroupThatWasPublishedTogetherWithAHeldOneWaitsForIt() {
+us.publish("local/db", "host: us-db");
+eu.importFrom(us, groups("a", "b", "c"));
+us.config().publish(us.publication(yaml("a/x", "v: 1"), yaml("b/x", "url: ${local/db:host}")).build());
+eu.awaitError(us, "group a, b is held");
+
+us.publish("b/x", "next: ${local/db:host}");
+us.publish("c/x", "v: 1");
+await("the other group", () -> eu.entries().containsKey("c/x"));
+
+assertThat(eu.entries()).containsOnlyKeys("c/x");
+}
+
+@Test void schemasAreCopiedEvenIfForcedAndApplyAfterADetach() {
         us.publish("shared/legacy", "b: 1");
         us.config()
                 .setSchema(ConfigSetSchemaRequest.newBuilder()
@@ -380,7 +391,7 @@ class CopiedGroupsTest extends TwoRegions {
                         .setGroup("shared")
                         .build());
         RegionImportRequest.Builder request = eu.importRequest(us, groups("shared"));
-        refused(ErrorCode.APPROVAL_REQUIRED, () -> eu.regions().import_(request.build()));
+        assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(request.build()))).hasMessageContaining("--override");
         eu.regions().import_(request.setOverrideReason("new region").build());
         eu.awaitCurrent(us);
 

@@ -150,11 +150,11 @@ public final class ServiceReads {
 
     /** The index of a service does not fall when the service expires. */
     private static long index(ConsulRequest request, String service, ResolveResponse response) {
-        // The response is about the local instances only.
+        // The response is about the local instances, whose change is visible before the callers' snapshot is.
         ResolvedService called =
                 request.failsOver() ? request.services().service(ConsulBackend.namespace(request), service) : null;
-        return response.getKnown()
-                ? Math.max(response.getLastChangeRevision(), called == null ? 0 : called.revision())
+        if (called != null) { return called.revision(); }
+return response.getKnown() ? response.getLastChangeRevision()
                 : Math.min(absentRevision(request), response.getHeader().getRevision());
     }
 

@@ -1,5 +1,8 @@
 package dev.store.server.service.configuration.regions;
 
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
+import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Sets;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -71,9 +74,12 @@ final class ConfigExporter implements CopiedData.Exporter {
                             "known", ConfigRequests.abbreviate(copy.getName()), "a name in a selected group");
                 }
                 EntryName name = ConfigRequests.entryOrGroup(caller.namespace(), parts[0], parts[1]);
-                if (copy.getSchema()
-                        ? context.view().schema(name) != null
-                        : context.view().entry(name) != null) {
+                EntryState state = copy.getSchema() ? null : context.view().entry(name);
+EntryVersion newest = state == null ? null : state.newest();
+if (newest != null && newest.entry().getRevision() == copy.getVersion() && newest.entry().getPublishedAtMs() != copy.getPublishedAtMs()) {
+throw WentBack.error(region);
+}
+if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
                     (copy.getSchema() ? schemas : entries).put(name, copy.getVersion());
                 } else {
                     (copy.getSchema() ? schema(name, ConfigSchema.getDefaultInstance()) : missing(name))
@@ -96,10 +102,7 @@ final class ConfigExporter implements CopiedData.Exporter {
         now.entries().forEach((name, entry) -> {
             long known = Objects.requireNonNullElse(entries.put(name, entry.getRevision()), 0L);
             if (known > entry.getRevision()) {
-                throw new StoreException(
-                        ErrorCode.LINK_FAILED,
-                        "region " + region + " has an older version of " + name
-                                + " than the copy, as after a start on old disks; see \"store region resume --accept --dry-run\"");
+                throw WentBack.error(region);
             }
             if (known != entry.getRevision()) {
                 queue.add(version(name, entry));
@@ -166,7 +169,7 @@ final class ConfigExporter implements CopiedData.Exporter {
                 .setOrigin(ConfigOrigin.newBuilder()
                         .setRegion(region)
                         .setVersion(version.getVersion())
-                        .setRevision(version.getRevision())
+                        .setRevision(version.getRevision()).setPublishedAtMs(version.getPublishedAtMs())
                         .setPrincipal(version.getPrincipal()));
         // A canary version can be approved at a later step.
         version.getCanaryStepsList().stream()

@@ -68,7 +68,10 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
         for (ConfigEntry entry : source.getEntriesList()) {
             EntryName name = EntryName.of(id.namespace(), entry.getKey());
             if (entry.getSecret() && !selection.getSecretGroupsList().contains(name.group())) {
-                differences.setWithheld(differences.getWithheld() + 1);
+                if (local.getOrDefault(name, ConfigEntry.getDefaultInstance()).getSecret()) {
+throw new StoreException(ErrorCode.LINK_FAILED, name + " is a secret in both regions, and would be deleted here; pass --secrets");
+}
+differences.setWithheld(differences.getWithheld() + 1);
                 continue;
             }
             ConfigEntry present = local.remove(name);

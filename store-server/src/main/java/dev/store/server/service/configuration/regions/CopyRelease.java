@@ -85,7 +85,7 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
                             item.setAction(ConfigPlanItem.Action.ACTION_DELETE).build())
                     .filter(any -> present != null);
         }
-        if (present != null && isSame(present.entry(), entry)) {
+        if (present != null && present.entry().getOrigin().equals(entry.getOrigin())) {
             return Optional.empty();
         }
         ConfigDraft.Builder draft = ConfigTypes.copy(entry, ConfigDraft.newBuilder())
@@ -98,16 +98,6 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
                         present == null ? ConfigPlanItem.Action.ACTION_CREATE : ConfigPlanItem.Action.ACTION_UPDATE)
                 .setDraft(draft.setPlain(!entry.getSecret()))
                 .build());
-    }
-
-    /** A rebuilt source can have other content under the same numbers, and a secret has no checksum to compare. */
-    private boolean isSame(ConfigEntry present, ConfigEntry entry) {
-        return present.getOrigin().equals(entry.getOrigin())
-                && (!fence.isAccepted(entry.getKey().getGroup())
-                        || (present.getChecksum().equals(entry.getChecksum())
-                                && ConfigTypes.of(present) == ConfigTypes.of(entry)
-                                && present.getLabelsMap().equals(entry.getLabelsMap())
-                                && present.getDescription().equals(entry.getDescription())));
     }
 
     private Optional<ConfigPlanItem> change(EntryName name, ConfigSchema schema, ConfigSource.Builder source) {

@@ -8,11 +8,12 @@ import java.util.function.Predicate;
 /**
  * Chooses where the callers of one service go. The empty name stands for the local instances.
  *
- * @param healthy the number of healthy local instances, counted up to {@code needed}
+ * @param healthy the number of healthy local instances, counted up to the policy's minimum
+ * @param enough whether they reach that minimum, and the service is not protected
  * @param serving whether any local instance gets calls, if only because the service is protected
  * @param targets the targets that have healthy instances, in order of preference
  */
-record FailoverChoice(int healthy, int needed, boolean serving, boolean evacuated, List<Target> targets) {
+record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evacuated, List<Target> targets) {
 
     enum Trust {
         /** The copy is fresh, or the target is a standby. */
@@ -30,12 +31,12 @@ record FailoverChoice(int healthy, int needed, boolean serving, boolean evacuate
         List<Target> regions = targets.stream()
                 .filter(target -> RegionNames.standby(target.name) == null)
                 .toList();
-        FailoverChoice away = new FailoverChoice(healthy, needed, serving, true, regions);
+        FailoverChoice away = new FailoverChoice(healthy, enough, serving, true, regions);
         return away.isUsable(away.best(current)) ? away : this;
     }
 
     String best(String current) {
-        if (healthy >= needed && !evacuated) {
+        if (enough && !evacuated) {
             return "";
         }
         Optional<Target> good =

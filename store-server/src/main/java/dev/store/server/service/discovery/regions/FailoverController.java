@@ -116,9 +116,11 @@ public final class FailoverController {
                 .filter(live -> !live.critical() && !live.draining() && called.test(live))
                 .limit(needed)
                 .count();
-        boolean evacuated = regions.isEvacuated();
+        // The callers of a protected service also get its failed instances, so a healthy target is better.
+boolean enough = healthy >= needed && !service.isProtected();
+boolean evacuated = regions.isEvacuated();
         List<FailoverChoice.Target> targets = new ArrayList<>();
-        if (healthy < needed || evacuated || service.summary().hasFailover()) {
+        if (!enough || evacuated || service.summary().hasFailover()) {
             for (String target : service.policy().getFailoverList()) {
                 ServiceSnapshot state = view.stored(namespace, FailoverSnapshot.storedName(service.name(), target));
                 if (FailoverSnapshot.usable(service.name(), target, state).anyMatch(called)) {
@@ -131,7 +133,7 @@ public final class FailoverController {
             }
         }
         boolean serving = healthy > 0 || (service.isProtected() && service.hasServing());
-        FailoverChoice choice = new FailoverChoice(healthy, needed, serving, false, targets);
+        FailoverChoice choice = new FailoverChoice(healthy, enough, serving, false, targets);
         return evacuated ? choice.evacuating(service.summary().getFailover().getTarget()) : choice;
     }
 

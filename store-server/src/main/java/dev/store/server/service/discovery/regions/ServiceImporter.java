@@ -1,5 +1,7 @@
 package dev.store.server.service.discovery.regions;
 
+import java.util.HashMap;
+import java.util.Map;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -33,25 +35,19 @@ import org.jspecify.annotations.Nullable;
 /** Writes the changes of another region's services to their copies. */
 final class ServiceImporter implements CopiedData.Importer {
 
-    /** A stream whose additions were refused is replaced after this time, so that they are sent again. */
-    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
-
     private final ServiceView view;
     private final ImportFence fence;
     private final ImportId id;
+    private final CopyAdditions additions;
 
     /** While a service is sent as a whole: the instances of its copy that have not been listed so far. */
     private @Nullable Set<InstanceKey> unlisted;
-
-    /** Why additions were left out; null if none were. */
-    private @Nullable StoreException refusal;
-
-    private long refusedNanos;
 
     ServiceImporter(ServiceView view, ImportFence fence) {
         this.view = view;
         this.fence = fence;
         this.id = fence.id();
+        this.additions = new CopyAdditions(view, fence);
     }
 
     @Override
@@ -68,15 +64,13 @@ final class ServiceImporter implements CopiedData.Importer {
 
     /**
      * Additions come first, so that callers never see a replacement as an empty service. They have their own transactions, so that a full
-     * namespace still learns of failures and removals, after which refused ones are tried again.
+     * namespace still learns of failures and removals.
      */
     @Override
     public void apply(RegionExportResponse response) {
         CopyBatch changes = new CopyBatch(id.region(), fence::command, fence::commit);
-        List<RecordCommand> refused = new ArrayList<>();
-        CopyBatch additions =
-                new CopyBatch(id.region(), fence::command, command -> add(command, error -> refused.add(command)));
         List<Runnable> later = new ArrayList<>();
+        Map<String, Integer> removals = new HashMap<>();
         for (ServiceCopyChange change : response.getServicesList()) {
             String service = InstanceRequests.name("service of the source", change.getService());
             if (!RegionNames.selects(fence.selection(), service)) {
@@ -85,12 +79,14 @@ final class ServiceImporter implements CopiedData.Importer {
             }
             ServiceSnapshot copy = view.copies(id.namespace(), id.region()).get(service);
             if (change.getDeleted()) {
+                additions.forget(service);
                 later.add(() -> Stream.ofNullable(copy).forEach(changes::delete));
                 continue;
             }
             if (copy == null) {
                 additions.create(service);
             }
+            change.getRemovedList().forEach(ref -> additions.forget(service, InstanceKey.of(ref)));
             for (Instance instance : change.getInstancesList()) {
                 InstanceCopies.require(instance, service, id.region());
                 LiveInstance present = copy == null ? null : copy.find(InstanceKey.of(instance));
@@ -101,15 +97,13 @@ final class ServiceImporter implements CopiedData.Importer {
                 }
             }
             Collection<InstanceKey> removed = removed(change, copy);
+            removals.merge(service, removed.size(), Integer::sum);
             later.add(() -> removed.forEach(changes::remove));
         }
-        additions.flush();
+        additions.writeAll();
         later.forEach(Runnable::run);
         changes.flush();
-        refused.forEach(command -> add(command, error -> {
-            refusedNanos = refusal == null ? System.nanoTime() : refusedNanos;
-            refusal = error;
-        }));
+        additions.writeWhatFits(removals);
     }
 
     /** The list of a whole service comes from a linearizable read of the pinned history, so it states what was removed. */
@@ -131,24 +125,8 @@ final class ServiceImporter implements CopiedData.Importer {
         return change.getContinues() ? List.of() : rest;
     }
 
-    private void add(RecordCommand command, Consumer<StoreException> onFull) {
-        try {
-            fence.requireRoom(command);
-            fence.commit(command);
-        } catch (StoreException | CompletionException e) {
-            StoreException error = GrpcErrors.fromGrpc(e);
-            if (error.code() != ErrorCode.QUOTA_EXCEEDED && !error.details().containsKey(RecordFeed.FULL_VIEW)) {
-                throw e;
-            }
-            onFull.accept(error);
-        }
-    }
-
     @Override
     public String finishRound() {
-        if (refusal != null && System.nanoTime() - refusedNanos > RETRY_NANOS) {
-            throw refusal;
-        }
-        return refusal == null ? "" : String.valueOf(refusal.getMessage());
+        return additions.problem();
     }
 }

@@ -40,7 +40,7 @@ class FailoverChoiceTest {
                 .map(parts -> new FailoverChoice.Target(parts[0], FailoverChoice.Trust.valueOf(parts[1])))
                 .toList();
 
-        FailoverChoice choice = new FailoverChoice(healthy, 2, serving, false, usable);
+        FailoverChoice choice = new FailoverChoice(healthy, healthy >= 2, serving, false, usable);
         assertThat((evacuated ? choice.evacuating(current) : choice).best(current))
                 .isEqualTo(expected);
     }
