@@ -18,13 +18,8 @@ class ChartOperationsIT {
             release.deploy();
             start(release, 0, 1, 2);
             release.asRoot(0, "store put greeting hello");
-            Manifest template =
-                    release.read("apis/apps/v1", "statefulsets/store").at("spec.template");
 
-            release.deploy("--set=replicas=5");
-            assertThat(release.read("apis/apps/v1", "statefulsets/store").at("spec.template"))
-                    .as("no pod restarts")
-                    .isEqualTo(template);
+            scaleWithoutRestart(release, 5);
             add(release, 3);
             add(release, 4);
             release.deploy("--set=initialMembers=5");
@@ -74,7 +69,9 @@ class ChartOperationsIT {
             start(release, 0);
             release.asRoot(0, "store put later kept");
             restart(release, 0);
-            release.deploy("--set=restore.file=,replicas=3");
+            release.deploy("--set=restore.file=");
+            restart(release, 0);
+            scaleWithoutRestart(release, 3);
             add(release, 1);
             add(release, 2);
             release.deploy("--set=initialMembers=3");
@@ -185,6 +182,15 @@ class ChartOperationsIT {
             release.member(ordinal).stop();
             start(release, ordinal);
         }
+    }
+
+    /** After a change of the pod template, Kubernetes would restart a voter as soon as the last learner is ready. */
+    private static void scaleWithoutRestart(ChartRelease release, int replicas) throws IOException {
+        Manifest template = release.read("apis/apps/v1", "statefulsets/store").at("spec.template");
+        release.deploy("--set=replicas=" + replicas);
+        assertThat(release.read("apis/apps/v1", "statefulsets/store").at("spec.template"))
+                .as("no pod restarts")
+                .isEqualTo(template);
     }
 
     private static void add(ChartRelease release, int ordinal) throws IOException {
