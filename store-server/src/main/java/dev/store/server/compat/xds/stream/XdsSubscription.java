@@ -32,7 +32,12 @@ final class XdsSubscription {
 
     private final Map<String, SubscribedResource> items = new LinkedHashMap<>();
     private final Set<SubscribedResource> due = new LinkedHashSet<>();
-    private final List<String> removed = new ArrayList<>();
+
+    /**
+     * The resources that the client still has from a subscription that has ended. A name that is subscribed again is not reported, because
+     * Envoy rejects a response that has a name twice. It stays here until its resource is sent, in case it is removed once more before that.
+     */
+    private final Set<String> removed = new LinkedHashSet<>();
 
     /** The parts of rejected responses, each to be sent again in a response of its own. */
     private final Deque<List<SubscribedResource>> retries = new ArrayDeque<>();
@@ -185,7 +190,7 @@ final class XdsSubscription {
 
     /** Reports the removal of resources again. */
     void retryRemoval(List<String> names) {
-        names.stream().filter(name -> !items.containsKey(name)).forEach(removed::add);
+        names.stream().filter(name -> sent(name) == null).forEach(removed::add);
     }
 
     boolean hasRetries() {
@@ -253,13 +258,15 @@ final class XdsSubscription {
             }
             // Even if the bytes are unchanged, keep the newest object, which other clients share.
             item.sent(now);
+            removed.remove(item.name().written());
         }
-        if (changed.isEmpty() && removed.isEmpty() && !responseForced) {
+        List<String> gone =
+                removed.stream().filter(name -> !items.containsKey(name)).toList();
+        if (changed.isEmpty() && gone.isEmpty() && !responseForced) {
             return null;
         }
         responseForced = false;
-        List<String> gone = List.copyOf(removed);
-        removed.clear();
+        gone.forEach(removed::remove);
         return new Update(whole ? sent() : changed, changed, gone, List.copyOf(changedItems));
     }
 }
