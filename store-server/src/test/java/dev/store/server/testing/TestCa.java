@@ -89,8 +89,13 @@ public final class TestCa {
 
     /** Writes a certificate revocation list. */
     public void revoke(String file, X509Bundle... revoked) {
+        revoke(file, Instant.now(), revoked);
+    }
+
+    /** Writes a revocation list that is valid from this time until tomorrow. */
+    public void revoke(String file, Instant thisUpdate, X509Bundle... revoked) {
         X509v2CRLBuilder list = new X509v2CRLBuilder(
-                new X500Name(ca.getCertificate().getSubjectX500Principal().getName()), Date.from(Instant.now()));
+                new X500Name(ca.getCertificate().getSubjectX500Principal().getName()), Date.from(thisUpdate));
         list.setNextUpdate(Date.from(inDays(1)));
         for (X509Bundle certificate : revoked) {
             BigInteger serial = certificate.getCertificate().getSerialNumber();

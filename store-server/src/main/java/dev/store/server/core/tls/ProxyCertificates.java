@@ -14,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -241,8 +242,12 @@ public final class ProxyCertificates implements AutoCloseable {
         }
         List<X509Certificate> trusted = authorities.certificates();
         List<X509CRL> lists = state.lists;
+        Instant now = clock.instant();
         try {
             lists = TlsCredentials.revocations(CredentialFile.read("tls.revocations", revocationFile.get()), trusted);
+            if (hardFail) {
+                lists = ProxyRevocations.holdBack(lists, state.lists, now, problems::add);
+            }
         } catch (TlsException e) {
             problems.add("proxies keep their previous CRLs: " + e.getMessage());
         }
@@ -250,8 +255,7 @@ public final class ProxyCertificates implements AutoCloseable {
                 .filter(pair -> !pair.getKey().contains("/"))
                 .map(pair -> pair.getValue().certificate.certificates())
                 .toList();
-        ProxyRevocations selected =
-                ProxyRevocations.select(lists, trusted, chains, clock.instant(), hardFail, problems::add);
+        ProxyRevocations selected = ProxyRevocations.select(lists, trusted, chains, now, hardFail, problems::add);
         return new State(pairs, authorities, lists, selected, List.copyOf(problems));
     }
 

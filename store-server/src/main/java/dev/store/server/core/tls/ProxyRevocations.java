@@ -2,6 +2,7 @@ package dev.store.server.core.tls;
 
 import static dev.store.server.core.tls.TlsCredentials.isFrom;
 
+import com.google.common.collect.Comparators;
 import dev.store.api.internal.Sha256;
 import java.security.MessageDigest;
 import java.security.cert.CRLException;
@@ -32,6 +33,9 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
     /** A list is withdrawn this long before it expires, so that no proxy has an expired one. */
     private static final Duration MARGIN = Duration.ofSeconds(30);
 
+    /** A list is reported in the last tenth of its validity, and at least this long before it expires. */
+    private static final Duration SHORTEST_NOTICE = Duration.ofHours(1);
+
     private static final int CRL_SIGN = 6;
 
     /**
@@ -50,9 +54,12 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
             Consumer<String> problems) {
         Set<X509Certificate> cas = new LinkedHashSet<>(trusted);
         chains.forEach(chain -> cas.addAll(chain.subList(1, chain.size())));
-        if (lists.stream()
-                .noneMatch(list ->
-                        list.getRevokedCertificates() != null && cas.stream().anyMatch(ca -> isFrom(list, ca)))) {
+        // The list that is missing may be the only one with entries, so hard-fail cannot conclude that nothing is
+        // revoked.
+        if (!hardFail
+                && lists.stream()
+                        .noneMatch(list -> list.getRevokedCertificates() != null
+                                && cas.stream().anyMatch(ca -> isFrom(list, ca)))) {
             return NONE;
         }
         chains.stream()
@@ -66,7 +73,17 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
         boolean leavesOnly = false;
         for (X509Certificate ca : cas) {
             boolean maySign = ca.getKeyUsage() == null || ca.getKeyUsage()[CRL_SIGN];
-            if (maySign && lists.stream().anyMatch(list -> isCurrent(list, now) && isFrom(list, ca))) {
+            List<X509CRL> current = lists.stream()
+                    .filter(list -> isCurrent(list, now) && isFrom(list, ca))
+                    .toList();
+            if (maySign && !current.isEmpty()) {
+                if (current.stream().allMatch(list -> expiresSoon(list, now))) {
+                    problems.accept("tls.revocations: the CRL of " + TlsCredentials.subject(ca) + " expires at "
+                            + current.stream()
+                                    .map(list -> list.getNextUpdate().toInstant())
+                                    .reduce(now, Comparators::max)
+                            + " (expected: a renewed one, because proxies need a current CRL)");
+                }
                 continue;
             }
             if (!checksCas
@@ -87,6 +104,37 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
                 lists.stream().filter(list -> hardFail || isCurrent(list, now)).toList();
         return new ProxyRevocations(
                 sent.stream().map(ProxyRevocations::encode).collect(Collectors.joining()), leavesOnly, digestOf(sent));
+    }
+
+    /** Replaces each list that is not valid yet with the previous lists of its issuer, while those are current. */
+    static List<X509CRL> holdBack(List<X509CRL> lists, List<X509CRL> previous, Instant now, Consumer<String> problems) {
+        Set<X509CRL> usable = new LinkedHashSet<>();
+        for (X509CRL list : lists) {
+            Instant start = list.getThisUpdate().toInstant();
+            List<X509CRL> kept = previous.stream()
+                    .filter(old ->
+                            isCurrent(old, now) && old.getIssuerX500Principal().equals(list.getIssuerX500Principal()))
+                    .toList();
+            if (start.isAfter(now) && !kept.isEmpty()) {
+                problems.accept("proxies keep their previous CRL of "
+                        + TlsCredentials.escaped(list.getIssuerX500Principal().getName())
+                        + ": the one in tls.revocations is not valid before " + start
+                        + " (expected: a CRL that is valid now)");
+                usable.addAll(kept);
+            } else {
+                usable.add(list);
+            }
+        }
+        return List.copyOf(usable);
+    }
+
+    private static boolean expiresSoon(X509CRL list, Instant now) {
+        if (list.getNextUpdate() == null) {
+            return false;
+        }
+        Instant end = list.getNextUpdate().toInstant();
+        Duration tenth = Duration.between(list.getThisUpdate().toInstant(), end).dividedBy(10);
+        return now.plus(Comparators.max(tenth, SHORTEST_NOTICE)).isAfter(end);
     }
 
     private static boolean hasIssued(X509Certificate ca, X509Certificate other) {

@@ -139,6 +139,54 @@ class ProxyCertificatesTest {
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("refuse all certificates of a CA"));
     }
 
+    private ProxyCertificates openWithHardFail() {
+        Map<String, String> settings = ca.settings("node", "require");
+        settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
+        settings.put("tls.revocations", directory.resolve("revoked.crl").toString());
+        settings.put("tls.proxy-revocations", "hard-fail");
+        return Objects.requireNonNull(
+                ProxyCertificates.open(SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                        .settings()
+                        .tls()));
+    }
+
+    @Test
+    void hardFailSendsListsWithoutEntriesAndReportsTheCaThatHasNone() throws IOException {
+        X509Bundle other = new TestCa(directory, "other").ca();
+        Files.writeString(directory.resolve("proxies/ca.pem"), ca.ca().getCertificatePEM() + other.getCertificatePEM());
+        ca.revoke("revoked.crl");
+        try (ProxyCertificates certificates = openWithHardFail()) {
+            assertThat(certificates.revocations().pem()).startsWith("-----BEGIN X509 CRL");
+            assertThat(certificates.problems())
+                    .singleElement()
+                    .asString()
+                    .contains("refuse all certificates of a CA", TlsCredentials.subject(other.getCertificate()));
+        }
+    }
+
+    @Test
+    void aListThatExpiresSoonIsReported() {
+        ca.revoke("revoked.crl", Instant.now().minus(Duration.ofDays(29)));
+        try (ProxyCertificates certificates = openWithHardFail()) {
+            assertThat(certificates.problems()).singleElement().asString().contains("the CRL of", "expires at");
+
+            ca.revoke("revoked.crl");
+            assertThat(certificates.reload()).isTrue();
+            assertThat(certificates.problems()).isEmpty();
+        }
+    }
+
+    @Test
+    void aListThatIsNotValidYetIsReportedAndThePreviousOneStays() {
+        ca.revoke("revoked.crl");
+        try (ProxyCertificates certificates = openWithHardFail()) {
+            ca.revoke("revoked.crl", Instant.now().plus(Duration.ofMinutes(10)));
+
+            assertThat(List.of(certificates.reload(), certificates.reload())).containsOnly(false);
+            assertThat(certificates.problems()).singleElement().asString().contains("is not valid before");
+        }
+    }
+
     @Test
     void aRenewalThatEnvoyOrClientsWouldRefuseIsReportedAndThePreviousPairStays() throws IOException {
         try (ProxyCertificates certificates = open()) {
