@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves certificates to proxies (SDS) from this member's files. A proxy gets the certificate that is named after its
- * authenticated user, and for a gateway those in the subdirectory of that user.
+ * authenticated user, and for a gateway those in the subdirectory of that user. The CA bundle and the CRLs are public, so a
+ * proxy gets them also without a certificate.
  *
  * <p>No request names a file, and the member requires encrypted connections whenever proxy certificates are configured.
  * No key is served unless access control is enforced, because any caller could otherwise create a token for any user.
@@ -67,15 +68,19 @@ public final class ProxySecrets {
     /** The named secret for the caller; null if there is none. */
     public @Nullable VersionedResource get(String name, Caller caller) {
         ProxyCertificates.Pair pair = pair(name, caller);
-        if (files == null || pair == null) {
+        if (files == null || (pair == null && files.authorities().isEmpty())) {
             return null;
         }
         Secret.Builder secret = Secret.newBuilder().setName(name);
         switch (name.startsWith(GATEWAY_PREFIX) ? CERTIFICATE : name) {
-            case CERTIFICATE, CERTIFICATE + AWAITED ->
+            case CERTIFICATE, CERTIFICATE + AWAITED -> {
+                if (pair == null) {
+                    return null;
+                }
                 secret.setTlsCertificate(TlsCertificate.newBuilder()
                         .setCertificateChain(inline(pair.certificate()))
                         .setPrivateKey(inline(pair.key())));
+            }
             case CA_BUNDLE, CA_BUNDLE + AWAITED -> secret.setValidationContext(validation(files));
             default -> {
                 return null;
@@ -84,7 +89,7 @@ public final class ProxySecrets {
         return VersionedResource.of(name, secret.build(), VersionedResource.Inputs.NONE);
     }
 
-    /** A text that changes whenever a certificate is revoked; empty if none is. */
+    /** A text that changes whenever a certificate is revoked; empty if proxies get no CRL. */
     public String revocationsDigest() {
         return files == null ? "" : files.revocations().digest();
     }

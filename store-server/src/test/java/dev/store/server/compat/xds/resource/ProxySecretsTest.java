@@ -110,7 +110,7 @@ class ProxySecretsTest {
     }
 
     @Test
-    void aCallerWithoutACertificateFileGetsNoSecret() throws Exception {
+    void aCallerWithoutACertificateFileGetsOnlyTheCaBundle() throws Exception {
         var client = ScriptedClient.stateOfTheWorld(as("nobody"));
         client.send(ScriptedClient.subscribe(
                 ResourceKind.SECRET,
@@ -120,7 +120,14 @@ class ProxySecretsTest {
                 "../proxies/other",
                 "ca"));
 
-        assertThat(client.next().getResourcesCount()).isZero();
+        DiscoveryResponse response = client.next();
+        assertThat(response.getResourcesCount()).isOne();
+        assertThat(secret(response)
+                        .getValidationContext()
+                        .getTrustedCa()
+                        .getInlineBytes()
+                        .toStringUtf8())
+                .isEqualTo(Files.readString(directory.resolve("ca.crt")));
         client.disconnect();
     }
 
