@@ -8,7 +8,7 @@ import dev.store.server.core.settings.SettingsSection;
 /**
  * The settings of the section {@code tls} that say how proxies verify certificates.
  *
- * @param instanceCa the CAs of instances that have only a TLS port; empty if it is not set
+ * @param instanceCa the CAs of instances whose first port is a TLS port; empty if it is not set
  * @param hardFail whether proxies refuse the certificates of a CA that lacks a current revocation list
  */
 public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
@@ -16,6 +16,11 @@ public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
     public static final String NO_CA = "none";
 
     static final ProxyTlsSettings DEFAULT = new ProxyTlsSettings("", false);
+
+    /** Whether proxies verify the certificates of instances. */
+    public boolean verifiesInstances() {
+        return !instanceCa.isEmpty() && !instanceCa.equals(NO_CA);
+    }
 
     /** The declarations, which follow the other settings of their section. */
     record Declared(Setting<String> instanceCa, Setting<String> revocations) {
@@ -27,7 +32,7 @@ public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
                                     "|none|system|store|/[A-Za-z0-9._/-]{1,250}\\.(pem|crt)",
                                     "system, store, none, or the absolute path of a .pem or .crt file"),
                             "",
-                            "CAs with which proxies verify an instance that has only an https or grpcs port, unless a"
+                            "CAs with which proxies verify an instance whose first port is https or grpcs, unless a"
                                     + " traffic policy sets up TLS. system: those of the proxy's operating system."
                                     + " store: ca.pem of tls.proxy-certificates. A path names a file on the proxy's"
                                     + " machine. none: no verification. Default: no verification, with a warning."),

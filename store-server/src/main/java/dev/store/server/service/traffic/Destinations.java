@@ -55,16 +55,23 @@ final class Destinations {
     private static final String FAIL = ": calls to it fail";
 
     private final String zone;
+    private final boolean verifiesInstances;
     private final Function<String, VisibleService> services;
 
     /**
      * @param zone the caller's zone; empty if it is not known
+     * @param verifiesInstances whether {@code tls.instance-ca} names CAs
      */
     Destinations(
-            ResolvedPolicy resolved, TrafficPolicy policy, String zone, Function<String, VisibleService> services) {
+            ResolvedPolicy resolved,
+            TrafficPolicy policy,
+            String zone,
+            boolean verifiesInstances,
+            Function<String, VisibleService> services) {
         this.resolved = resolved;
         this.policy = policy;
         this.zone = zone;
+        this.verifiesInstances = verifiesInstances;
         this.services = services;
     }
 
@@ -208,8 +215,10 @@ final class Destinations {
     }
 
     private String describe(Instance instance, TrafficTarget target) {
-        boolean encrypted =
-                target.hasTls() || policyOf(target.getService()).getTls().getMode() == Encryption.ENCRYPTION_MUTUAL;
+        TrafficPolicy own = policyOf(target.getService());
+        boolean encrypted = target.hasTls()
+                || own.getTls().getMode() == Encryption.ENCRYPTION_MUTUAL
+                || (verifiesInstances && PortProtocols.prefersTls(instance, own));
         String port = ports(instance, target)
                 .min(Comparator.comparing(each -> PortProtocols.isEncrypted(each) != encrypted))
                 .map(each -> ":" + each.getNumber())

@@ -126,7 +126,13 @@ final class GatewayService {
                     : GatewayVersion.newBuilder()
                             .setSpec(parser.read(name, ConfigType.CONFIG_TYPE_YAML, request.getContentBytes()))
                             .build();
-            GatewayTargets targets = new GatewayTargets(caller.namespace(), policies, services, filter, proxy);
+            GatewayTargets targets = new GatewayTargets(
+                    caller.namespace(),
+                    policies,
+                    services,
+                    filter,
+                    proxy,
+                    context.settings().tls().proxies().verifiesInstances());
             GatewayVersion current = gateways.versionFor(proxy, caller.namespace(), name);
             boolean losesKeys =
                     current != null && TokenChecks.of(current.getSpec()).losesKeysTo(TokenChecks.of(version.getSpec()));

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namespace the namespace of the gateway
  * @param proxy the proxy whose view is explained, for canary releases of policies
+ * @param verifiesInstances whether {@code tls.instance-ca} names CAs
  */
 record GatewayTargets(
         String namespace,
         TrafficPolicies policies,
         ServiceDirectory services,
         ReadFilter filter,
-        CanaryCandidate proxy) {
+        CanaryCandidate proxy,
+        boolean verifiesInstances) {
 
     /** Merges a route with the policies of those targets that the caller may read. */
     ResolvedPolicy resolve(EffectiveRoute route) {
@@ -44,6 +46,7 @@ record GatewayTargets(
                 resolved,
                 route.asPolicy(),
                 zone,
+                verifiesInstances,
                 service -> isReadable(route, service)
                         ? Destinations.VisibleService.of(services.service(route.namespace(namespace), service))
                         : Destinations.VisibleService.HIDDEN);

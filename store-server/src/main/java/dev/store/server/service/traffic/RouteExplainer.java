@@ -50,13 +50,20 @@ final class RouteExplainer {
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
     private final Authorizer authorizer;
+    private final boolean verifiesInstances;
 
     /** @param authorizer decides which services the caller may read */
-    RouteExplainer(PolicyParser parser, TrafficPolicies policies, ServiceDirectory services, Authorizer authorizer) {
+    RouteExplainer(
+            PolicyParser parser,
+            TrafficPolicies policies,
+            ServiceDirectory services,
+            Authorizer authorizer,
+            boolean verifiesInstances) {
         this.parser = parser;
         this.policies = policies;
         this.services = services;
         this.authorizer = authorizer;
+        this.verifiesInstances = verifiesInstances;
     }
 
     /** The call that an explain request describes. */
@@ -133,6 +140,7 @@ final class RouteExplainer {
                 resolved,
                 policy,
                 request.getZone(),
+                verifiesInstances,
                 service -> isReadable.test(service)
                         ? Destinations.VisibleService.of(services.service(caller.namespace(), service))
                         : Destinations.VisibleService.HIDDEN);

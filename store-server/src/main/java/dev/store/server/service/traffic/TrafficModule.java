@@ -49,7 +49,12 @@ public final class TrafficModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         parser.upgradeCheck().open(context.replica(), context.records());
-        RouteExplainer explainer = new RouteExplainer(parser, policies, services, context.authorizer());
+        RouteExplainer explainer = new RouteExplainer(
+                parser,
+                policies,
+                services,
+                context.authorizer(),
+                context.settings().tls().proxies().verifiesInstances());
         PolicyWatches opened = new PolicyWatches(policies, context);
         policies.listen(opened);
         SubscriberSurvey survey = new SubscriberSurvey(clients, policies, context);

@@ -23,7 +23,6 @@ import dev.store.server.core.traffic.PortProtocols;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Builds cluster resources (CDS), which say how the instances of a service or subset are called. */
 public final class ClusterBuilder {
@@ -67,7 +66,7 @@ public final class ClusterBuilder {
         TrafficTargetTls verified = name.targetTls();
         boolean encrypted = verified == null && TransportSocketBuilder.clientUsesTls(name, serviceState, nodeInfo);
         List<Port> ports = nodeInfo.isProxy()
-                ? ports(serviceState.service(), name, nodeInfo, encrypted || verified != null)
+                ? ports(serviceState, name, nodeInfo, encrypted || verified != null, instanceTls)
                 : List.of();
         boolean http2 = name.port().equals(PortSelector.GRPC)
                 || (!ports.isEmpty() && ports.stream().allMatch(PortSelector::isHttp2));
@@ -164,10 +163,16 @@ public final class ClusterBuilder {
     }
 
     private static List<Port> ports(
-            @Nullable ResolvedService service, ResourceName name, NodeInfo nodeInfo, boolean encrypted) {
+            ServiceState serviceState,
+            ResourceName name,
+            NodeInfo nodeInfo,
+            boolean encrypted,
+            InstanceTls instanceTls) {
+        ResolvedService service = serviceState.service();
         List<Port> ports = new ArrayList<>();
         for (InstanceState state : service == null ? List.<InstanceState>of() : service.instances()) {
-            Port port = PortSelector.of(state.getInstance(), name.port(), nodeInfo, encrypted);
+            boolean tls = encrypted || instanceTls.prefersTls(state.getInstance(), serviceState.policy(), nodeInfo);
+            Port port = PortSelector.of(state.getInstance(), name.port(), nodeInfo, tls);
             if (port != null) {
                 ports.add(port);
             }

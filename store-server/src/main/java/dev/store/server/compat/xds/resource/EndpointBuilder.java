@@ -68,6 +68,7 @@ final class EndpointBuilder {
             ServiceState serviceState,
             ServiceState definer,
             NodeInfo nodeInfo,
+            InstanceTls instanceTls,
             Function<String, @Nullable String> addresses) {
         ClusterLoadAssignment.Builder all = ClusterLoadAssignment.newBuilder().setClusterName(name.written());
         ResolvedService service = serviceState.service();
@@ -88,7 +89,9 @@ final class EndpointBuilder {
                 .reduce(MAX_WEIGHT, Math::max);
         for (int i = 0; i < priorities.length; i++) {
             Instance instance = selected.get(i).getInstance();
-            Port port = PortSelector.of(instance, name.port(), nodeInfo, name.isEncrypted() || verified);
+            boolean tls =
+                    name.isEncrypted() || verified || instanceTls.prefersTls(instance, serviceState.policy(), nodeInfo);
+            Port port = PortSelector.of(instance, name.port(), nodeInfo, tls);
             String address = addresses.apply(instance.getAddress());
             if (port != null && address != null && taken.add(address + " " + port.getNumber())) {
                 long given = roundRobin || instance.getWeight() == 0 ? DEFAULT_WEIGHT : instance.getWeight();

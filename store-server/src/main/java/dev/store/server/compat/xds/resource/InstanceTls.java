@@ -1,22 +1,32 @@
 package dev.store.server.compat.xds.resource;
 
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficTargetTls;
 import dev.store.server.compat.xds.v3.Cluster;
+import dev.store.server.core.traffic.PortProtocols;
 import dev.store.server.settings.ProxyTlsSettings;
 import java.util.List;
 
-/** Applies {@code tls.instance-ca} to the instances that have only a TLS port, although no policy asks for TLS. */
+/** Applies {@code tls.instance-ca} to the instances that a proxy calls on a TLS port, although no policy asks for TLS. */
 public final class InstanceTls {
     private final String ca;
+    private final boolean verifies;
     private volatile boolean sentUnverified;
 
     /** @param ca the value of the setting */
     public InstanceTls(String ca) {
         this.ca = ca;
+        this.verifies = new ProxyTlsSettings(ca, false).verifiesInstances();
+    }
+
+    /** Whether a client calls an instance on a TLS port even if the instance also has a plaintext port. */
+    boolean prefersTls(Instance instance, TrafficPolicy policy, NodeInfo nodeInfo) {
+        return verifies && nodeInfo.isProxy() && PortProtocols.prefersTls(instance, policy);
     }
 
     Cluster.TransportSocketMatch forService(String service, NodeInfo nodeInfo, boolean http2) {
-        if (ca.isEmpty() || ca.equals(ProxyTlsSettings.NO_CA)) {
+        if (!verifies) {
             sentUnverified = true;
             return TransportSocketBuilder.forTlsOnlyPorts(TransportSocketBuilder.unverified(http2));
         }

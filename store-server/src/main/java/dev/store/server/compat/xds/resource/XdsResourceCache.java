@@ -224,7 +224,8 @@ public final class XdsResourceCache {
                 name.isServer() ? InboundListenerBuilder.of(name, serviceState, nodeInfo) : ApiListenerBuilder.of(name);
             case CLUSTER -> ClusterBuilder.of(name, serviceState, nodeInfo, instanceTls);
             case ENDPOINTS ->
-                EndpointBuilder.of(name, serviceState, new ServiceState(null, definer), nodeInfo, addresses::find);
+                EndpointBuilder.of(
+                        name, serviceState, new ServiceState(null, definer), nodeInfo, instanceTls, addresses::find);
         };
     }
 

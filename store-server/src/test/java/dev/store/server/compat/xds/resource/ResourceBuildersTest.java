@@ -87,7 +87,7 @@ class ResourceBuildersTest {
     private static ClusterLoadAssignment endpoints(
             NodeInfo nodeInfo, TrafficPolicy policy, InstanceState... instances) {
         ServiceState serviceState = new ServiceState(service(instances), policy);
-        return EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, host -> host);
+        return EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, NO_CA, host -> host);
     }
 
     @Test
@@ -98,7 +98,7 @@ class ResourceBuildersTest {
                     ApiListenerBuilder.of(name("shop")),
                     new RouteBuilder(name("shop"), serviceState, nodeInfo).configuration(),
                     ClusterBuilder.of(name("shop#v2"), serviceState, nodeInfo, NO_CA),
-                    EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, host -> host));
+                    EndpointBuilder.of(name("shop"), serviceState, serviceState, nodeInfo, NO_CA, host -> host));
             for (Message message : result) {
                 assertThat(EnvoyRules.violations(Any.pack(message)))
                         .as(message.toString())
@@ -288,6 +288,27 @@ class ResourceBuildersTest {
     }
 
     @Test
+    void aFirstPortWithTlsIsPreferredOnlyByProxiesThatVerifyInstances() throws Exception {
+        InstanceState.Builder instance = instance("127.0.0.1", "a", 0).toBuilder();
+        instance.getInstanceBuilder().getPortsBuilder(0).setProtocol("https");
+        ServiceState open = new ServiceState(service(instance.build()), TrafficPolicy.getDefaultInstance());
+        ServiceState permissive = new ServiceState(open.service(), policy("{tls: {mode: ENCRYPTION_PERMISSIVE}}"));
+
+        assertThat(calledPort(open, PROXY, "store")).isEqualTo(80);
+        assertThat(List.of(
+                        calledPort(open, PROXY, ""),
+                        calledPort(open, PROXY, "none"),
+                        calledPort(open, GRPC, "store"),
+                        calledPort(permissive, PROXY, "store")))
+                .containsOnly(90);
+    }
+
+    private static int calledPort(ServiceState state, NodeInfo nodeInfo, String instanceCa) {
+        return port(EndpointBuilder.of(name("shop"), state, state, nodeInfo, new InstanceTls(instanceCa), host -> host)
+                .getEndpoints(0));
+    }
+
+    @Test
     void aStoredMatchThatClientsWouldRejectIsLeftOut() throws Exception {
         String json = "{name: files, matches: [{path_regex: '(/[a-z]{1,64}){1,20}'}, {path: '/a'}]}";
 
@@ -323,7 +344,7 @@ class ResourceBuildersTest {
         ServiceState serviceState = new ServiceState(service, TrafficPolicy.getDefaultInstance());
         ResourceName grpc = name(name("shop").cluster("shop", "", PortSelector.hasSeparateGrpcPort(service)));
 
-        assertThat(EndpointBuilder.of(grpc, serviceState, serviceState, PROXY, host -> host)
+        assertThat(EndpointBuilder.of(grpc, serviceState, serviceState, PROXY, NO_CA, host -> host)
                         .getEndpointsList())
                 .extracting(ResourceBuildersTest::port)
                 .containsOnly(90);

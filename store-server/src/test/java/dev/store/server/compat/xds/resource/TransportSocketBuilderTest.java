@@ -60,7 +60,12 @@ class TransportSocketBuilderTest {
                 .isEmpty();
         String endpoints = cluster.getEdsClusterConfig().getServiceName();
         ClusterLoadAssignment all = EndpointBuilder.of(
-                name(endpoints.isEmpty() ? "shop" : endpoints), serviceState, serviceState, nodeInfo, host -> host);
+                name(endpoints.isEmpty() ? "shop" : endpoints),
+                serviceState,
+                serviceState,
+                nodeInfo,
+                NO_CA,
+                host -> host);
         int port = all.getEndpoints(0)
                 .getLbEndpoints(0)
                 .getEndpoint()
