@@ -2,9 +2,11 @@ package dev.store.kubernetes;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Utf8;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import dev.store.api.Limits;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressServiceBackend;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceBackendPort;
@@ -28,6 +30,7 @@ record ImportSettings(Service service) {
     static final String INGRESS = "ingress";
 
     private static final String BOTH_FAMILIES = "both";
+    private static final List<String> ESSENTIAL = List.of(Labels.SERVICE, Labels.ADDRESS, Labels.PORT);
 
     String address() {
         return Labels.annotation(service, Labels.ADDRESS);
@@ -120,6 +123,34 @@ record ImportSettings(Service service) {
                         .findFirst()
                         .map(name -> "the sync sets the metadata " + name + "; remove " + Labels.META_PREFIX + name))
                 .or(this::textMistake);
+    }
+
+    /**
+     * The Service without its invalid annotations. Empty if the mistake is in its label, name, address or port, whose defaults would send
+     * calls to the wrong place.
+     */
+    Optional<Service> withoutInvalid() {
+        Map<String, String> all = new TreeMap<>(service.getMetadata().getAnnotations());
+        Map<String, String> kept = new TreeMap<>(Maps.filterKeys(all, ESSENTIAL::contains));
+        if (new ImportSettings(with(kept)).mistake().isPresent()) {
+            return Optional.empty();
+        }
+        all.forEach((name, value) -> {
+            kept.put(name, value);
+            if (new ImportSettings(with(kept)).mistake().isPresent()) {
+                kept.remove(name);
+            }
+        });
+        return Optional.of(with(kept));
+    }
+
+    /** The Service with other annotations. */
+    Service with(Map<String, String> annotations) {
+        return new ServiceBuilder(service)
+                .editMetadata()
+                .withAnnotations(annotations)
+                .endMetadata()
+                .build();
     }
 
     /** Store would reject these tags and metadata, and with them every change of an instance's health. */

@@ -5,7 +5,6 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import dev.store.api.v1.Instance;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,8 @@ import java.util.function.Predicate;
 
 /**
  * The annotations with which each Service was last imported. They stay in use while the current ones cannot be applied, so that the
- * instances keep following their pods. Each instance records them, so they outlast a restart of the sync.
+ * instances keep following their pods. Each instance records them, so they outlast a restart of the sync
+ * unless the Service has no instance then.
  */
 final class LastValidSettings {
     /** The annotations that an instance's own fields do not show. No valid value has a comma. */
@@ -72,11 +72,7 @@ final class LastValidSettings {
     /** The Service with its last valid annotations; empty if it was never imported. */
     Optional<Service> of(Service service) {
         return Optional.ofNullable(annotations.get(InstanceMapping.idPrefix(service)))
-                .map(last -> new ServiceBuilder(service)
-                        .editMetadata()
-                        .withAnnotations(last)
-                        .endMetadata()
-                        .build());
+                .map(new ImportSettings(service)::with);
     }
 
     /** Keeps only the Services whose id prefix passes the test. */

@@ -2,6 +2,7 @@ package dev.store.kubernetes;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.CheckState;
@@ -166,8 +167,9 @@ final class ServiceImporter implements Reconciler {
             Labels.warnOfIgnored(source, problems);
             Optional<String> mistake = new ImportSettings(source).mistake();
             mistake.ifPresent(text -> problems.add("InvalidSetting", text));
-            Service service =
-                    mistake.isEmpty() ? source : lastValidIn(name, source).orElse(null);
+            Service service = mistake.isEmpty()
+                    ? source
+                    : substitute(name, source, problems).orElse(null);
             if (service == null) {
                 continue;
             }
@@ -182,6 +184,24 @@ final class ServiceImporter implements Reconciler {
                     .ifPresentOrElse(desired::putAll, () -> undecided.add(InstanceMapping.idPrefix(source)));
         }
         return desired;
+    }
+
+    /** An invalid Service with its last valid annotations or, if none are known, without the invalid ones. */
+    private Optional<Service> substitute(String name, Service invalid, Problems problems) {
+        if (lastValid.of(invalid).isPresent()) {
+            return lastValidIn(name, invalid);
+        }
+        Optional<Service> reduced = new ImportSettings(invalid).withoutInvalid();
+        reduced.ifPresent(service -> problems.warn(
+                "AnnotationIgnored",
+                "no earlier valid value is known, so the Service is imported without "
+                        + String.join(
+                                ", ",
+                                Sets.difference(
+                                        invalid.getMetadata().getAnnotations().keySet(),
+                                        service.getMetadata().getAnnotations().keySet())),
+                ""));
+        return reduced;
     }
 
     /** A Service with its last valid annotations, if they put it into this Store service. */

@@ -57,6 +57,19 @@ class InstanceMappingTest {
     }
 
     @Test
+    void anInvalidAnnotationIsLeftOutUnlessItDecidesWhereCallsGo() {
+        ImportSettings settings = new ImportSettings(service);
+        Service heavy = settings.with(Map.of(Labels.SERVICE, "zed", Labels.WEIGHT, "x", Labels.TAGS, "a"));
+
+        assertThat(new ImportSettings(heavy).withoutInvalid())
+                .contains(settings.with(Map.of(Labels.SERVICE, "zed", Labels.TAGS, "a")));
+        assertThat(List.of(Labels.SERVICE, Labels.ADDRESS, Labels.PORT))
+                .allMatch(name -> new ImportSettings(settings.with(Map.of(name, "a b")))
+                        .withoutInvalid()
+                        .isEmpty());
+    }
+
+    @Test
     void loadBalancerReplacesThePods() {
         service.getMetadata().getAnnotations().put(Labels.ADDRESS, "load-balancer");
         Instance instance = only(slice("http", true, false)).instance();

@@ -78,7 +78,7 @@ class SyncSafetyIT {
         first.close();
         Map.of("service", "a b", "weight", "heavy")
                 .forEach((name, value) -> sync.annotate("services/web", name, value));
-        var unused = sync.start("east", FLAGS);
+        SyncReplica second = sync.start("east", FLAGS);
         kubelet.remove(sync.namespace, "web-0");
         sync.awaitInstances("web");
         kubelet.runPod(sync.namespace, "web-1", Map.of("app", "web"), "10.1.0.2", "a");
@@ -87,6 +87,17 @@ class SyncSafetyIT {
         ServiceInstance pod = sync.instances("web").get(0);
         assertThat(List.of(pod.weight(), pod.tags(), pod.metadata().getOrDefault("team", "")))
                 .containsExactly(30, List.of("a", "b"), "pay");
+
+        // Without an instance, nothing records the annotations.
+        kubelet.remove(sync.namespace, "web-1");
+        sync.awaitInstances("web");
+        second.close();
+        sync.annotate("services/web", "service", "web");
+        var unused = sync.start("east", FLAGS);
+        kubelet.runPod(sync.namespace, "web-2", Map.of("app", "web"), "10.1.0.3", "a");
+        sync.awaitInstances("web", "10.1.0.3");
+        sync.awaitEvent("web", "AnnotationIgnored", "store.dev/weight");
+        assertThat(sync.instances("web").get(0).tags()).containsExactly("a", "b");
     }
 
     /** The tests of this package have a network namespace of their own. */
