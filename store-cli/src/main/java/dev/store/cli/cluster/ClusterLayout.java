@@ -31,6 +31,9 @@ record ClusterLayout(
         int basePort,
         boolean secure,
         @Nullable Path proxyCertificates) {
+    /** The settings that give a node its ZooKeeper port. */
+    static final String ZOOKEEPER_PORT = "zookeeper:\n  listen: auto\n";
+
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
@@ -165,7 +168,7 @@ record ClusterLayout(
                 yaml.append(LocalSecurity.proxySetting(proxyCertificates));
             }
         }
-        yaml.append("zookeeper:\n  listen: auto\n  service-paths: [/services, /dubbo]\n");
+        yaml.append(ZOOKEEPER_PORT).append("  service-paths: [/services, /dubbo]\n");
         yaml.append("secrets:\n  key-file: ../")
                 .append(masterKey().getFileName())
                 .append('\n');

@@ -105,6 +105,7 @@ final class LocalCluster {
     }
 
     private NodeProcess start(LocalNode node, Progress progress) throws IOException {
+        PortCheck.zooKeeperWarning(node).ifPresent(progress::line);
         NodeProcess process = process(node);
         long pid = process.start().pid();
         progress.line(node.name() + "   " + node.endpoint() + "   pid " + pid);

@@ -127,6 +127,11 @@ public final class ConnectionConfig {
         return context;
     }
 
+    /** Whether the endpoints are those of a local cluster of three nodes, which apply if no others are given. */
+    public boolean hasDefaultEndpoints() {
+        return endpoints.equals(ENDPOINTS_DEFAULT);
+    }
+
     /** Returns the endpoints as {@code HOST:PORT,…}. */
     public String endpoints() {
         return endpoints;

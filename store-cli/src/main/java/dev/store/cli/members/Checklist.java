@@ -101,7 +101,7 @@ final class Checklist {
             }
             for (String note : StatusCommand.notes(probe.status())) {
                 DoctorCheck check = DoctorCheck.ofNote(note);
-                report.warn(check, note, check.advice(), probe.name());
+                report.warn(check, note, check.advice(note), probe.name());
             }
         }
     }
@@ -207,23 +207,40 @@ final class Checklist {
                         probe.name());
             }
         }
-        for (MemberProbe probe : cluster.probes()) {
-            if (probe.setting("tls.proxy-revocations").equalsIgnoreCase("soft-fail")
-                    && !probe.setting("tls.revocations").isEmpty()
-                    && !probe.setting("tls.proxy-certificates").isEmpty()) {
-                report.warn(
-                        CERTIFICATES,
-                        "proxies would accept revoked certificates if one revocation list expired",
-                        "Set tls.proxy-revocations: hard-fail, and renew the lists in time.",
-                        probe.name());
-            }
-        }
+        cluster.probes().forEach(this::proxyRevocations);
         if (withDetails(ACCESS).stream()
                 .anyMatch(probe -> probe.details().getAccessMode() != AccessMode.ACCESS_MODE_ENFORCE)) {
             report.warn(
                     ACCESS,
                     "access control is not enforced",
                     "Create users and roles, and run `store access mode enforce`.");
+        }
+    }
+
+    private void proxyRevocations(MemberProbe probe) {
+        if (probe.setting("tls.revocations").isEmpty()
+                || probe.setting("tls.proxy-certificates").isEmpty()) {
+            return;
+        }
+        if (probe.setting("tls.proxy-revocations").equalsIgnoreCase("soft-fail")) {
+            report.warn(
+                    CERTIFICATES,
+                    "proxies would accept revoked certificates if one revocation list expired",
+                    "Set tls.proxy-revocations: hard-fail, and renew the lists in time.",
+                    probe.name());
+        }
+        String instanceCa = probe.setting("tls.instance-ca");
+        String message =
+                "proxies do not apply tls.revocations to https instances, because tls.instance-ca is " + instanceCa;
+        if (instanceCa.startsWith("/")) {
+            report.warn(
+                    CERTIFICATES,
+                    message,
+                    "Set tls.instance-ca: store, and issue the instances' certificates from a CA in tls.proxy-certificates.",
+                    probe.name());
+        } else if (instanceCa.equals("system")) {
+            // An operator has no lists of public CAs, and so could never resolve a finding.
+            report.checked(CERTIFICATES, probe.name() + ": " + message);
         }
     }
 

@@ -96,6 +96,16 @@ record ClusterProbe(List<Member> members, List<MemberProbe> probes) {
         }
     }
 
+    /** Leaves out the endpoints that neither respond nor belong to a member, if the members are known. */
+    ClusterProbe withoutUnusedEndpoints() {
+        List<String> names = members.stream().map(Member::getName).toList();
+        return new ClusterProbe(
+                members,
+                probes.stream()
+                        .filter(probe -> names.isEmpty() || probe.responded() || names.contains(probe.name()))
+                        .toList());
+    }
+
     boolean hasLeader() {
         return probes.stream().anyMatch(probe -> !probe.status().getLeader().isEmpty());
     }

@@ -57,8 +57,20 @@ enum DoctorCheck {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** What to do about one of its notes. */
+    /** What to do about most of its notes. */
     String advice() {
+        return advice;
+    }
+
+    /** What to do about this note. */
+    String advice(String note) {
+        if (this == CERTIFICATES && note.startsWith("tls.instance-ca")) {
+            return "Set tls.instance-ca on all members, as in docs/guides/xds.md.";
+        }
+        if (this == STORED_DATA && note.contains(" in consent.from of ")) {
+            return "Store has stopped the routes to that service, so a gateway may respond with 503."
+                    + " Remove them, or ask the service's owner for consent.";
+        }
         return advice;
     }
 }

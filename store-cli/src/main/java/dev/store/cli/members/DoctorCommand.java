@@ -65,6 +65,10 @@ public final class DoctorCommand extends CallCommand {
                         .setThreads(bundle != null)
                         .setReferences(true)
                         .build());
+        if (cluster.config(context.environment()).hasDefaultEndpoints()) {
+            // They name three nodes, but a container has only one.
+            probe = probe.withoutUnusedEndpoints();
+        }
         new Checklist(probe, report).run();
         if (bundle != null) {
             DiagnosticsBundle.write(bundle, probe, report);

@@ -149,6 +149,17 @@ class LocalClusterTest {
     }
 
     @Test
+    void aZooKeeperPortThatIsInUseIsReported() throws IOException {
+        int base = freePorts();
+        try (ServerSocket sync = new ServerSocket(base + 4, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run = cluster(script("exit 1"), "start", "--nodes", "1", "--base-port", "" + base);
+
+            assertThat(run.err())
+                    .contains("node1 runs without its ZooKeeper port, because port " + sync.getLocalPort());
+        }
+    }
+
+    @Test
     void aStartedNodeIsFoundAndStopped() throws IOException {
         ClusterLayout layout = new ClusterLayout(directory, 1, freePorts());
         layout.write();

@@ -154,6 +154,46 @@ class ChecklistTest {
     }
 
     @Test
+    void instanceCasWithoutRevocationListsAreReported() {
+        details.putSettings("tls.revocations", "/ca.crl").putSettings("tls.proxy-certificates", "/proxies");
+        details.putSettings("tls.instance-ca", "store");
+        assertThat(check()).doesNotContain("do not apply tls.revocations");
+        details.putSettings("tls.instance-ca", "system");
+        assertThat(check()).contains("certificates: ok\n  n1: proxies do not apply tls.revocations");
+        details.putSettings("tls.instance-ca", "/ca.pem");
+        assertThat(check()).contains("certificates: warning\n  n1: proxies do not apply tls.revocations");
+    }
+
+    @Test
+    void aMissingInstanceCaAndAWithdrawnConsentHaveTheirOwnAdvice() {
+        status.addProblems("tls.instance-ca is not set")
+                .addProblems("edge would be refused now: needs edge in consent.from of store.traffic/ledger");
+
+        assertThat(check())
+                .contains("Set tls.instance-ca", "has stopped the routes")
+                .doesNotContain("To stop its routes");
+    }
+
+    @Test
+    void anUnusedEndpointIsLeftOutButAMemberThatIsDownIsNot() {
+        MemberProbe down = new MemberProbe(
+                "n1",
+                StatusResponse.getDefaultInstance(),
+                DiagnoseResponse.getDefaultInstance(),
+                new StoreException(ErrorCode.UNREACHABLE, "refused"),
+                0,
+                0);
+        List<MemberProbe> probes = List.of(down, down.named("127.0.0.1:7410"));
+
+        assertThat(new ClusterProbe(cluster().members(), probes)
+                        .withoutUnusedEndpoints()
+                        .probes())
+                .containsExactly(down);
+        assertThat(new ClusterProbe(List.of(), probes).withoutUnusedEndpoints().probes())
+                .isEqualTo(probes);
+    }
+
+    @Test
     void anIdleDiskIsNotOk() {
         details.clearSyncCounts();
 
