@@ -79,6 +79,21 @@ class BackupScriptTest {
         assertThat(backups().toFile().list()).hasSize(5);
     }
 
+    @Test
+    void anUnavailableClusterIsRetriedOnlyWithATimeout() throws Exception {
+        Script.write(
+                root.resolve("store"),
+                "echo >>\"$0.calls\"; [ $(wc -l <\"$0.calls\") -gt 2 ] || exit 3\n" + stub("new"));
+        assertThat(backUp("1").exitCode()).isEqualTo(3);
+
+        Result result = Script.run(
+                root.resolve("store-backup"),
+                Map.of("STORE_TIMEOUT", "2m"),
+                backups().toString());
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
     private Result backUp(String keep) throws Exception {
         return Script.run(
                 root.resolve("store-backup"),
