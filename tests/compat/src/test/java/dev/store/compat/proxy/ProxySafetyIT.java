@@ -88,6 +88,33 @@ class ProxySafetyIT {
     }
 
     @Test
+    void aProxyWithoutACertificateCallsTheFirstPortWithTlsButNoServiceWithMutualTls() throws GeneralSecurityException {
+        int port = Ports.free();
+        cluster.addReader("bare");
+        cluster.ca().issue(mesh.directory(), "bare", "bare");
+        mesh.publish("store.traffic", "closed", "tls: {mode: mutual}");
+        try (Backend open = https(mesh, cluster.ca(), "open", "open", "127.0.0.1");
+                Backend closed = https(mesh, cluster.ca(), "closed", "closed", "127.0.0.1")) {
+            Instance.Builder twoPorts = SecuredMesh.instance("open", "1", open.port());
+            twoPorts.getPortsBuilder(0).setProtocol("https");
+            twoPorts.addPortsBuilder()
+                    .setName("metrics")
+                    .setNumber(mesh.backend().port());
+            mesh.register(twoPorts);
+            mesh.store(
+                    0,
+                    "xds bootstrap --for envoy --node bare --cert bare.pem --key bare-key.pem --listen 127.0.0.1:"
+                            + port + " > bare.json");
+
+            mesh.envoy(mesh.directory().resolve("bare.json"))
+                    .await("a verified call", () -> reached(RawHttp.get(port, "open", "/")) == open.port());
+            assertThat(mesh.store(0, "traffic explain open /")).contains("127.0.0.1:" + open.port());
+            caller.await("a call with mutual TLS", () -> reached("closed", "/") == closed.port());
+            assertThat(reached(RawHttp.get(port, "closed", "/"))).isEqualTo(503);
+        }
+    }
+
+    @Test
     void doctorReportsBothDefaults() throws GeneralSecurityException {
         try (SecuredMesh lax = new SecuredMesh("safety-defaults");
                 Backend any = https(lax, new TestCa(lax.directory().resolve("ca.pem")), "other", "web", "127.0.0.1")) {
@@ -126,7 +153,7 @@ class ProxySafetyIT {
                             .formatted(greeter.port(), port, Ports.free()));
             feed.await("a served caller", () -> isGreeted(leaked, port));
 
-            var unused = new TestCa(mesh.directory().resolve("next.pem"));
+            TestCa next = new TestCa(mesh.directory().resolve("next.pem"));
             TestCa.replace(
                     cluster.certificates().resolve("ca.pem"),
                     trusted + Files.readString(mesh.directory().resolve("next.pem")));
@@ -138,6 +165,12 @@ class ProxySafetyIT {
             feed.await("a refusal of every caller", () -> !isGreeted(teller, port));
             assertThat(isGreeted(leaked, port)).isFalse();
             assertThat(mesh.store(0, "status")).contains("proxies refuse all certificates of a CA");
+
+            cluster.ca().revoke(cluster.revocations(), leaked);
+            feed.await("a current list", () -> isGreeted(teller, port));
+            next.revoke(cluster.revocations());
+            feed.await("a refusal although the remaining list is empty", () -> !isGreeted(teller, port));
+            assertThat(isGreeted(leaked, port)).isFalse();
 
             TestCa.replace(cluster.certificates().resolve("ca.pem"), trusted);
             cluster.ca().revoke(cluster.revocations(), leaked);
@@ -224,6 +257,15 @@ class ProxySafetyIT {
                     .as(reloads)
                     .isBetween(
                             2L, 2 + Duration.ofNanos(System.nanoTime() - start).toSeconds() / 10);
+
+            // The listener is removed and returns while its updates are held back.
+            gateway.change(yaml.replace("N", "21"));
+            mesh.store(0, "gateway delete logins");
+            gateway.change(yaml.replace("N", "22"));
+            gateway.envoy()
+                    .await(
+                            "the new gateway",
+                            () -> gateway.get("/v22", "authorization", token).status() == 298);
             gateway.envoy().assertNothingRejected();
         }
     }

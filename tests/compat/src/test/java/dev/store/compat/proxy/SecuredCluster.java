@@ -73,15 +73,20 @@ public final class SecuredCluster {
      */
     public synchronized X509Bundle user(String name) {
         return users.computeIfAbsent(name, absent -> {
-            var unused = AccessGrpc.newBlockingStub(channel)
-                    .changeUser(ChangeUserRequest.newBuilder()
-                            .setName(name)
-                            .setCreate(true)
-                            .setNoPassword(true)
-                            .addAddRoles("reader")
-                            .build());
+            addReader(name);
             return ca.issue(certificates, name, name);
         });
+    }
+
+    /** Creates a user with the role {@code reader}, for which the node has no certificate. */
+    void addReader(String name) {
+        var unused = AccessGrpc.newBlockingStub(channel)
+                .changeUser(ChangeUserRequest.newBuilder()
+                        .setName(name)
+                        .setCreate(true)
+                        .setNoPassword(true)
+                        .addAddRoles("reader")
+                        .build());
     }
 
     /** A channel that authenticates as an administrator. */
