@@ -33,6 +33,9 @@ record ClusterLayout(
         boolean secure,
         @Nullable Path proxyCertificates,
         String region) {
+    /** The settings that give a node its ZooKeeper port. */
+    static final String ZOOKEEPER_PORT = "zookeeper:\n  listen: auto\n";
+
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
@@ -168,7 +171,7 @@ record ClusterLayout(
                 yaml.append(LocalSecurity.proxySetting(proxyCertificates));
             }
         }
-        yaml.append("zookeeper:\n  listen: auto\n  service-paths: [/services, /dubbo]\n");
+        yaml.append(ZOOKEEPER_PORT).append("  service-paths: [/services, /dubbo]\n");
         yaml.append("secrets:\n  key-file: ../")
                 .append(masterKey().getFileName())
                 .append('\n');
