@@ -22,9 +22,16 @@ public final class Nemesis {
     private final FaultContext context;
     private final HistoryRecorder.Worker worker;
     private final List<String> log = new ArrayList<>();
+    private final Duration recoveryTimeout;
     private boolean mayStop;
 
     public Nemesis(Cluster cluster, HistoryRecorder recorder, Random random) {
+        this(cluster, recorder, random, FaultContext.RECOVERY_TIMEOUT);
+    }
+
+    /** Creates a nemesis that waits this long for the cluster to be ready after a fault. */
+    public Nemesis(Cluster cluster, HistoryRecorder recorder, Random random, Duration recoveryTimeout) {
+        this.recoveryTimeout = recoveryTimeout;
         this.context = new FaultContext(cluster, random, new FaultTimes(recorder::nanos));
         this.worker = recorder.worker();
     }
@@ -51,7 +58,7 @@ public final class Nemesis {
             }
             log.add(node.name() + " had shut itself down: " + CorruptionFaults.restart(context.cluster(), node));
         }
-        context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+        context.cluster().awaitReady(recoveryTimeout);
     }
 
     /** Injects one fault and waits until the cluster has recovered. */
@@ -66,7 +73,7 @@ public final class Nemesis {
             restartExitedNodes();
             mayStop |= fault.mayStopNodes();
             String evidence = fault.injector().inject(context);
-            context.cluster().awaitReady(FaultContext.RECOVERY_TIMEOUT);
+            context.cluster().awaitReady(recoveryTimeout);
             Map<String, Object> facts = new HashMap<>(context.times().fields());
             facts.put("proof", evidence);
             worker.ok(null, facts);

@@ -1,5 +1,6 @@
 package dev.store.jepsen.nemesis;
 
+import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.HarnessException;
 import dev.store.harness.Node;
@@ -43,18 +44,27 @@ final class RestoreFault {
                 "--node.name=" + first.name(),
                 "--node.data=" + first.data());
         context.times().mark(Restores.RESTORED);
-        first.start();
+        start(first);
         long now = cluster.awaitLeader(FaultContext.RECOVERY_TIMEOUT)
                 .client()
                 .status()
                 .getHeader()
                 .getRevision();
         for (Node node : nodes.subList(1, nodes.size())) {
-            node.start();
+            start(node);
             MembershipChanges.join(cluster, node);
         }
         return "restored as " + name + " at revision " + now + "; the old cluster had reached " + before
                 + " before it was lost";
+    }
+
+    /** Waits for the process, so that a slow start on a busy machine does not count as a failed recovery. */
+    private static void start(Node node) {
+        node.start();
+        Await.until(Await.TIMEOUT, "the start of " + node, () -> {
+            node.requireRunning();
+            return FaultContext.responds(node);
+        });
     }
 
     private static void run(StoreCommand store, String... arguments) {

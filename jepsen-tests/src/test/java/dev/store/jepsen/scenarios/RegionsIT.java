@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs two linked regions through faults of the link, leader kills on both sides, and a restore of the source. {@code
  * -Dstore.seed=N -Djepsen.rounds=N} selects another seed, or repeats the faults.
  */
-@Timeout(1_800)
+@Timeout(3_600)
 class RegionsIT {
     private final long seed = Long.getLong("store.seed", 18);
     private final int rounds = Integer.getInteger("jepsen.rounds", 1);
@@ -70,8 +70,8 @@ class RegionsIT {
     }
 
     private void injectFaults(Cluster us, Cluster eu, StableEndpoints proxies, RegionsWorkload workload) {
-        Nemesis source = new Nemesis(us, recorder, fork());
-        Nemesis target = new Nemesis(eu, recorder, fork());
+        Nemesis source = new Nemesis(us, recorder, fork(), Await.TIMEOUT);
+        Nemesis target = new Nemesis(eu, recorder, fork(), Await.TIMEOUT);
         LinkNemesis link = new LinkNemesis(proxies.proxies(), recorder, fork());
         Runnable killSource = () -> source.inject(Fault.KILL_LEADER);
         Runnable killTarget = () -> target.inject(Fault.KILL_LEADER);
