@@ -61,7 +61,8 @@ final class FailoverCallers {
             }
         }
         local.services().setPolicy(STEADY, policy.failoverMinHealthy(2)).join();
-        local.services().setPolicy(FAILING, policy).join();
+        // A protected service does not fail over to a stale copy, and the copy stays stale during a slow restore.
+        local.services().setPolicy(FAILING, policy.protectPercent(0)).join();
     }
 
     void start(ClientThreads threads, Random random) {

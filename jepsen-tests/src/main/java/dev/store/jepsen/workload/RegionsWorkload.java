@@ -33,7 +33,6 @@ public final class RegionsWorkload implements Workload {
     /** The region name that the home cluster must have. */
     public static final String HOME = "us";
 
-    /** Longer than a restore on a busy machine, because a protected service does not fail over to a stale copy. */
     private static final Duration CONVERGENCE = Duration.ofMinutes(4);
 
     private final StoreClient home;
