@@ -101,7 +101,8 @@ requireRoom(id, compare(source, link, id, compared, differences));
             RecordCommand command = command(
                             caller, id, before, after.setSelection(selection).build(), false)
                     .whenNonePutAfter(RecordKey.of(RecordKind.REGION_IMPORT), revision);
-            groups.forEach(group -> command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), checked)
+            // Only the link writes a group that is already a copy.
+Selections.without(groups, before.value().getSelection().getGroupsList()).forEach(group -> command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), checked)
                     .whenNonePutAfter(RecordKey.of(RecordKind.CONFIG_SCHEMA, group), checked));
             revision = commit(command);
         }
