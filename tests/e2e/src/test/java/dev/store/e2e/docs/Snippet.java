@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 record Snippet(
         String page, int line, String language, Optional<String> notRun, Optional<String> needs, List<String> lines) {
     private static final Pattern FENCE = Pattern.compile("\\s*```(\\w*)\\s*");
-    private static final Pattern NOT_RUN = Pattern.compile("<!-- not run: (.{10,}) -->");
+    private static final Pattern NOT_RUN = Pattern.compile("\\s*<!-- not run: (.{10,}) -->");
     private static final Pattern NEEDS = Pattern.compile("<!-- needs (\\w+) -->");
 
     /** All pages of the manual. */
