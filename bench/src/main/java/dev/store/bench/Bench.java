@@ -28,7 +28,8 @@ import picocli.CommandLine.Command;
             ConsulCommand.class,
             MigrateCommand.class,
             InterfacesCommand.class,
-            RotationCommand.class
+            RotationCommand.class,
+            RegionsCommand.class
         })
 public final class Bench {
     private Bench() {}

@@ -48,6 +48,9 @@ public final class LocalCluster extends Cluster {
     /** The section {@code backup} of the settings files. */
     private String backupYaml = "";
 
+    /** The setting {@code cluster.region}; empty for none. */
+    private String region = "";
+
     private LocalCluster(
             Path program, int voters, int learners, boolean secure, String jvmOptions, Listeners listeners) {
         super(voters + learners, listeners.ports);
@@ -78,6 +81,14 @@ public final class LocalCluster extends Cluster {
      */
     public static LocalCluster start(Path layout, int voters, int learners, boolean secure) {
         return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT));
+    }
+
+    /** Starts a cluster with default settings and {@code cluster.region}. */
+    public static LocalCluster startInRegion(Path home, int size, String region) {
+        LocalCluster cluster =
+                new LocalCluster(new Distribution(home).command(), size, 0, false, "", Listeners.DEFAULT);
+        cluster.region = region;
+        return started(cluster);
     }
 
     /** Starts a cluster with default settings and {@code zookeeper.listen}. Its endpoints are the ZooKeeper ports. */
@@ -222,6 +233,9 @@ public final class LocalCluster extends Cluster {
                   join: %s
                 """.formatted(
                         name(node), own.resolve("data"), clientEndpoint(node), port(node, 1), members, node >= voters);
+        if (!region.isEmpty()) {
+            yaml += "  region: \"" + region + "\"\n";
+        }
         if (secure) {
             yaml += """
                     tls:

@@ -18,6 +18,11 @@ public record PropagationDelay(List<Double> millis) {
         return millis.get(millis.size() / 2);
     }
 
+    /** The 99th percentile, by the nearest rank. */
+    public double p99() {
+        return millis.get((millis.size() * 99 + 99) / 100 - 1);
+    }
+
     public double longest() {
         return millis.get(millis.size() - 1);
     }

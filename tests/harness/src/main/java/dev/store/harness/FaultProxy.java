@@ -38,6 +38,7 @@ public final class FaultProxy implements AutoCloseable {
     private final AtomicLong delayedChunks = new AtomicLong();
     private final AtomicLong resets = new AtomicLong();
     private final AtomicLong discardedBytes = new AtomicLong();
+    private final AtomicLong forwardedBytes = new AtomicLong();
     private volatile long delayNanos;
     private volatile long jitterNanos;
     private volatile long bytesPerSecond;
@@ -166,6 +167,11 @@ public final class FaultProxy implements AutoCloseable {
         return discardedBytes.get();
     }
 
+    /** The number of bytes that were forwarded, in both directions. */
+    public long forwardedBytes() {
+        return forwardedBytes.get();
+    }
+
     @Override
     public void close() {
         try {
@@ -270,6 +276,7 @@ public final class FaultProxy implements AutoCloseable {
                     to.shutdownOutput();
                     return;
                 }
+                forwardedBytes.addAndGet(chunk.bytes().remaining());
                 out.write(chunk.bytes().array());
             }
         } catch (IOException e) {

@@ -42,6 +42,7 @@ class FaultProxyTest {
             assertThat(echo(socket, 7)).isEqualTo(7);
         }
         assertThat(link.delayedChunks()).isZero();
+        assertThat(link.forwardedBytes()).isEqualTo(2);
     }
 
     @Test
