@@ -27,7 +27,7 @@ final class RegionsCommand implements Callable<Integer> {
     private static final int FAILOVERS = 15;
 
     @Option(names = "--nodes", description = "Number of nodes in each cluster.")
-    private int nodes = 3;
+    private int nodes = 1;
 
     @Option(names = "--round-trip", description = "Round-trip time of the link, in milliseconds.")
     private int roundTripMillis = 100;

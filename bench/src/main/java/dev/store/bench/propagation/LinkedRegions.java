@@ -66,7 +66,7 @@ final class LinkedRegions implements AutoCloseable {
         var unused = regions().setLink(SetLinkRequest.newBuilder().setLink(link).build());
     }
 
-    /** Imports services and a group, and waits until the copy has every write that the source had acknowledged. */
+    /** Imports services and a group, and waits for their copy. */
     void copy(RegionSelection selection) {
         var unused = regions()
                 .import_(RegionImportRequest.newBuilder()
@@ -74,9 +74,14 @@ final class LinkedRegions implements AutoCloseable {
                         .setSelection(selection)
                         .setReplace(true)
                         .build());
-        long imported = System.nanoTime();
+        awaitCurrent();
+    }
+
+    /** Waits until the copy has every write that the source has acknowledged so far. */
+    void awaitCurrent() {
+        long begun = System.nanoTime();
         Await.until(Await.TIMEOUT, Duration.ofMillis(100), "a current copy", () -> {
-            long elapsedMillis = (System.nanoTime() - imported) / 1_000_000;
+            long elapsedMillis = (System.nanoTime() - begun) / 1_000_000;
             RegionImport status =
                     regions().status(RegionStatusRequest.getDefaultInstance()).getImports(0);
             return Stream.of(status.getServices(), status.getConfiguration())

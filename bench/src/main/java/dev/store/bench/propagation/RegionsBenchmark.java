@@ -146,8 +146,12 @@ public final class RegionsBenchmark implements AutoCloseable {
                 }
                 write(state + " link", interval, millis);
                 regions.heal();
-                regions.link();
-                regions.copy(PROBES);
+                if (state.equals("no")) {
+                    regions.link();
+                    regions.copy(PROBES);
+                } else {
+                    regions.awaitCurrent();
+                }
             }
         }
         Map<String, PropagationDelay> latencies = new TreeMap<>();
