@@ -1,6 +1,5 @@
 package dev.store.server;
 
-import dev.store.raft.v1.RegionLinkRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -18,6 +17,7 @@ import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.LockOwnerRecord;
+import dev.store.raft.v1.RegionLinkRecord;
 import dev.store.raft.v1.ZnodeRecord;
 import dev.store.server.testing.ReleasedLists;
 import io.grpc.ServiceDescriptor;
@@ -59,7 +59,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.ZnodesGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.BackupPeerGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.KeyringPeerGrpc.getServiceDescriptor(),
-dev.store.server.core.peer.v1.RegionPeerGrpc.getServiceDescriptor(),
+            dev.store.server.core.peer.v1.RegionPeerGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.AggregatedDiscoveryServiceGrpc.getServiceDescriptor(),
             dev.store.server.compat.xds.v3.LoadReportingServiceGrpc.getServiceDescriptor(),
             dev.store.server.core.peer.v1.XdsPeerGrpc.getServiceDescriptor(),
@@ -81,7 +81,7 @@ dev.store.server.core.peer.v1.RegionPeerGrpc.getServiceDescriptor(),
             ChangeRequestRecord.getDescriptor().getFile(),
             HealthReport.getDescriptor().getFile(),
             ZnodeRecord.getDescriptor().getFile(),
-RegionLinkRecord.getDescriptor().getFile(),
+            RegionLinkRecord.getDescriptor().getFile(),
             LockOwnerRecord.getDescriptor().getFile());
 
     private final Set<FileDescriptor> seen = new HashSet<>();

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.TreeMap;
 
 /**
  * The configuration part of {@link RegionsWorkload}: one writer at home, and a reader and a subscriber of the copy.
@@ -181,7 +181,10 @@ final class CopiedEntries {
 
     private static ConfigKey key(String entry) {
         ConfigName name = ConfigName.of(entry);
-        return ConfigKey.newBuilder().setGroup(name.group()).setName(name.name()).build();
+        return ConfigKey.newBuilder()
+                .setGroup(name.group())
+                .setName(name.name())
+                .build();
     }
 
     /** Records its state whenever an application would apply it. The client calls one method at a time. */

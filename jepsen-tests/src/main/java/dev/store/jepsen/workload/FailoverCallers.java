@@ -52,10 +52,14 @@ final class FailoverCallers {
     void prepare() {
         Policy policy = Policy.DEFAULT.failover(RegionsWorkload.HOME).failoverReturn(Duration.ofMillis(500));
         for (String service : SERVICES) {
-            home.timeout(Await.TIMEOUT).services().register(instance(service, REMOTE, 1)).join();
+            home.timeout(Await.TIMEOUT)
+                    .services()
+                    .register(instance(service, REMOTE, 1))
+                    .join();
             for (int id = 1; id <= (service.equals(STEADY) ? 3 : 1); id++) {
                 local.services()
-                        .register(instance(service, RegionFailoverChecker.LOCAL, id).reportedCheck(CHECK))
+                        .register(instance(service, RegionFailoverChecker.LOCAL, id)
+                                .reportedCheck(CHECK))
                         .join();
                 report(service, id, true);
             }
@@ -70,9 +74,13 @@ final class FailoverCallers {
             Consumer<ServiceState> watcher = caller("watcher");
             Consumer<ServiceState> poller = caller("poller");
             local.services().watch(service, update -> watcher.accept(update.state()));
-            threads.start("poller", 1, Duration.ofMillis(50), random, mine -> () -> Cancellations.resultOf(
-                            local.services().resolve(ServiceQuery.of(service)))
-                    .ifPresent(poller));
+            threads.start(
+                    "poller",
+                    1,
+                    Duration.ofMillis(50),
+                    random,
+                    mine -> () -> Cancellations.resultOf(local.services().resolve(ServiceQuery.of(service)))
+                            .ifPresent(poller));
         }
         Await.until(Await.TIMEOUT, "the first addresses", this::allAreLocal);
         Duration pause = Duration.ofMillis(300);
@@ -102,9 +110,8 @@ final class FailoverCallers {
     private Consumer<ServiceState> caller(String name) {
         HistoryRecorder.Worker worker = recorder.worker();
         return state -> {
-            List<String> addresses = state.instances().stream()
-                    .map(ServiceInstance::address)
-                    .toList();
+            List<String> addresses =
+                    state.instances().stream().map(ServiceInstance::address).toList();
             worker.invoke("resolve", name, Map.of("key", state.service()));
             worker.ok(addresses, Map.of("revision", state.lastChangeRevision()));
             if (state.service().equals(FAILING)) {

@@ -95,7 +95,8 @@ public final class RegionsWorkload implements Workload {
 
     /** Waits until the link reports that it has stopped because its source was restored. */
     public void awaitStoppedLink() {
-        awaitCopies("the refusal of the restored source", copy -> copy.getError().contains("was restored"));
+        awaitCopies(
+                "the refusal of the restored source", copy -> copy.getError().contains("was restored"));
     }
 
     /** Accepts a restored source, as {@code store region resume us --accept} does. */

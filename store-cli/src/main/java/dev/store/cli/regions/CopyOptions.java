@@ -1,6 +1,5 @@
 package dev.store.cli.regions;
 
-import java.util.ArrayList;
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.RegionImport;
@@ -14,6 +13,7 @@ import dev.store.cli.configuration.ProtectionPrompt;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -114,27 +114,33 @@ final class CopyOptions {
         waitMillis();
         SetLinkRequest.Builder request =
                 SetLinkRequest.newBuilder().setLink(link).setAccept(true).setOverrideReason(override);
-if (command.cluster.hasNamespaceOption()) {
-request.addNamespaces(command.namedNamespace());
-}
-SetLinkResponse response = client.unary(
+        if (command.cluster.hasNamespaceOption()) {
+            request.addNamespaces(command.namedNamespace());
+        }
+        SetLinkResponse response = client.unary(
                 RegionMethods.setLink(), request.clone().setDryRun(true).build());
         if (response.getHistoryChanged()) {
             command.say("region " + command.region + " was restored or rebuilt");
         }
         List<String> problems = new ArrayList<>(response.getProblemsList());
-if (confirm(command, response.getDifferences()) && (problems.isEmpty() || response.getNamespacesCount() > 0)) { request.getLinkBuilder().setHistory(response.getHistory());
-if (!problems.isEmpty()) {
-request.clearNamespaces().addAllNamespaces(response.getNamespacesList());
-}
+        if (confirm(command, response.getDifferences()) && (problems.isEmpty() || response.getNamespacesCount() > 0)) {
+            request.getLinkBuilder().setHistory(response.getHistory());
+            if (!problems.isEmpty()) {
+                request.clearNamespaces().addAllNamespaces(response.getNamespacesList());
+            }
             response = client.unary(RegionMethods.setLink(), request.build());
 
             problems.addAll(response.getProblemsList());
-List<String> accepted = response.getNamespacesList();
-await(command, client, one -> accepted.contains(one.getNamespace()) ? RegionText.parts(one) : List.of()); }
-if (!problems.isEmpty()) {
-throw new LocalFailure("LINK_FAILED", "left out " + String.join("; ", problems), "Correct that, and repeat the command with --namespace.", ExitCode.NO);
-}
+            List<String> accepted = response.getNamespacesList();
+            await(command, client, one -> accepted.contains(one.getNamespace()) ? RegionText.parts(one) : List.of());
+        }
+        if (!problems.isEmpty()) {
+            throw new LocalFailure(
+                    "LINK_FAILED",
+                    "left out " + String.join("; ", problems),
+                    "Correct that, and repeat the command with --namespace.",
+                    ExitCode.NO);
+        }
         return command.finish(response.getHeader(), response.getDifferences());
     }
 

@@ -1,6 +1,5 @@
 package dev.store.cli.regions;
 
-import java.util.List;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.CopyStatus;
@@ -14,6 +13,7 @@ import dev.store.cli.configuration.ProtectionPrompt;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,10 +66,13 @@ final class RegionDetach extends LinkCommand {
         if (selection.getGroupsCount() > 0 && present.hasConfiguration()) {
             say("make " + String.join(", ", selection.getGroupsList()) + " writable here: "
                     + lastContact(present.getConfiguration()));
-List<String> plain = selection.getGroupsList().stream().filter(group -> !present.getSelection().getSecretGroupsList().contains(group)).toList();
-if (!plain.isEmpty()) {
-say("the secrets of " + String.join(", ", plain) + ", if there are any, were never copied");
-}
+            List<String> plain = selection.getGroupsList().stream()
+                    .filter(group ->
+                            !present.getSelection().getSecretGroupsList().contains(group))
+                    .toList();
+            if (!plain.isEmpty()) {
+                say("the secrets of " + String.join(", ", plain) + ", if there are any, were never copied");
+            }
         }
         if (selection.getServicesCount() > 0) {
             say("delete the copies of " + String.join(", ", selection.getServicesList())

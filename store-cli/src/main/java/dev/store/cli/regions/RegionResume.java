@@ -24,8 +24,7 @@ final class RegionResume extends LinkCommand {
     @Option(
             names = "--accept",
             order = 1,
-            description =
-                    "Make the copies equal to the source, even if it is older or lacks entries.")
+            description = "Make the copies equal to the source, even if it is older or lacks entries.")
     boolean accept;
 
     @Mixin

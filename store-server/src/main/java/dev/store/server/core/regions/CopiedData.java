@@ -8,7 +8,6 @@ import dev.store.api.v1.RegionSelection;
 import dev.store.raft.Caller;
 import dev.store.server.core.records.Records;
 import java.util.List;
-import java.util.Set;
 
 /** One {@linkplain ImportId.Part part} of an import, as the service that owns such data provides it. All methods may block. */
 public interface CopiedData {
@@ -61,8 +60,6 @@ public interface CopiedData {
 
         /** Completes a round, and returns why the copy still differs from the source; empty if it does not. */
         String finishRound();
-
-        
 
         /** The items that stay in the copy although the source no longer provides them. */
         default List<String> kept() {

@@ -61,11 +61,14 @@ public final class ImportFence {
     }
 
     /**
- * The groups that still wait for the copy that an operator has agreed to. The agreement is about the differences of that moment, so the
- * first round uses it up even if a group is held, and it expires if no round ends.
- */
+     * The groups that still wait for the copy that an operator has agreed to. The agreement is about the differences of that moment, so the
+     * first round uses it up even if a group is held, and it expires if no round ends.
+     */
     public static List<String> accepted(RegionImportRecord settings, RegionSyncRecord sync) {
-        return settings.getAcceptedAt() != sync.getAcceptedAt() && System.currentTimeMillis() < settings.getAcceptedUntilMs() ? settings.getAcceptedGroupsList() : List.of();
+        return settings.getAcceptedAt() != sync.getAcceptedAt()
+                        && System.currentTimeMillis() < settings.getAcceptedUntilMs()
+                ? settings.getAcceptedGroupsList()
+                : List.of();
     }
 
     /** Fences all earlier holders. */

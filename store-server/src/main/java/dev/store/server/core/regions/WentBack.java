@@ -17,7 +17,13 @@ public final class WentBack {
     private WentBack() {}
 
     public static StoreException error(String region) {
-        return new StoreException(ErrorCode.LINK_FAILED, "region " + region + " has lost writes that the copy has, as after a start on old disks; run \"store region resume " + region + " --accept --dry-run\" to see the differences", Map.of(DETAIL, "true"), null);
+        return new StoreException(
+                ErrorCode.LINK_FAILED,
+                "region " + region
+                        + " has lost writes that the copy has, as after a start on old disks; run \"store region resume "
+                        + region + " --accept --dry-run\" to see the differences",
+                Map.of(DETAIL, "true"),
+                null);
     }
 
     public static boolean is(StoreException error) {

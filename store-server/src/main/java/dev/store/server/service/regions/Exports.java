@@ -1,6 +1,5 @@
 package dev.store.server.service.regions;
 
-import dev.store.server.core.regions.WentBack;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.RegionDescribeRequest;
@@ -15,6 +14,7 @@ import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.WentBack;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.Set;
@@ -82,7 +82,8 @@ final class Exports {
         for (String group : selection.getGroupsList()) {
             context.regions().home(namespace, group).ifPresent(home -> {
                 throw RegionContext.failed("group " + group + " is itself a copy in region "
-                        + context.regions().own() + "; its home is region " + home + ". An import stops until it detaches that group");
+                        + context.regions().own() + "; its home is region " + home
+                        + ". An import stops until it detaches that group");
             });
         }
     }
@@ -159,8 +160,12 @@ final class Exports {
                 throw RegionContext.failed("the link's endpoints lead to a member whose cluster.region is \""
                         + context.regions().own() + "\"");
             }
-            if (!request.getHistory().equals(context.history())) { throw RegionContext.otherHistory(context.regions().own()); }
-if (request.getSeenRevision() > revision) { throw WentBack.error(context.regions().own()); }
+            if (!request.getHistory().equals(context.history())) {
+                throw RegionContext.otherHistory(context.regions().own());
+            }
+            if (request.getSeenRevision() > revision) {
+                throw WentBack.error(context.regions().own());
+            }
         }
 
         private CompletableFuture<RegionExportResponse> poll(

@@ -1,8 +1,5 @@
 package dev.store.server.service.regions;
 
-import java.time.Duration;
-import dev.store.api.v1.SetLinkResponse;
-import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
@@ -24,6 +21,7 @@ import dev.store.api.v1.RegionPauseResponse;
 import dev.store.api.v1.RegionSelection;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.SetLinkRequest;
+import dev.store.api.v1.SetLinkResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -42,6 +40,8 @@ import dev.store.server.core.regions.ImportId;
 import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.regions.RegionView;
+import dev.store.server.core.regions.WentBack;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
 record ImportChanges(RegionContext context, SourceClients sources) {
 
     private static final Duration AGREEMENT = Duration.ofMinutes(10);
-private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethodName();
+    private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethodName();
 
     /** Waits until the views are current, and returns their revision. */
     long begin() {
@@ -81,15 +81,18 @@ private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethod
                 0,
                 RegionLimits.IMPORTS);
         requireSafe(id, link, added);
-requireRunning(id, before.value(), request);
-requireClearance(caller, id, groups, request.getOverrideReason());
+        requireRunning(id, before.value(), request);
+        requireClearance(caller, id, groups, request.getOverrideReason());
         CopyDifferences.Builder differences = CopyDifferences.newBuilder();
         try (StoreClient source = sources.open(link)) {
             List<String> secret = Selections.without(
                     selection.getSecretGroupsList(),
                     Selections.without(selection.getGroupsList(), added.getGroupsList()));
-            RegionSelection compared = added.toBuilder().clearSecretGroups().addAllSecretGroups(secret).build();
-requireRoom(id, compare(source, link, id, compared, differences));
+            RegionSelection compared = added.toBuilder()
+                    .clearSecretGroups()
+                    .addAllSecretGroups(secret)
+                    .build();
+            requireRoom(id, compare(source, link, id, compared, differences));
         }
         if (!request.getReplace()) {
             groups.forEach(group -> requireEmpty(id, group));
@@ -102,8 +105,9 @@ requireRoom(id, compare(source, link, id, compared, differences));
                             caller, id, before, after.setSelection(selection).build(), false)
                     .whenNonePutAfter(RecordKey.of(RecordKind.REGION_IMPORT), revision);
             // Only the link writes a group that is already a copy.
-Selections.without(groups, before.value().getSelection().getGroupsList()).forEach(group -> command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), checked)
-                    .whenNonePutAfter(RecordKey.of(RecordKind.CONFIG_SCHEMA, group), checked));
+            Selections.without(groups, before.value().getSelection().getGroupsList())
+                    .forEach(group -> command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), checked)
+                            .whenNonePutAfter(RecordKey.of(RecordKind.CONFIG_SCHEMA, group), checked));
             revision = commit(command);
         }
         return RegionImportResponse.newBuilder()
@@ -113,18 +117,18 @@ Selections.without(groups, before.value().getSelection().getGroupsList()).forEac
     }
 
     private void requireRunning(ImportId id, RegionImportRecord before, RegionImportRequest request) {
-for (ImportId.Part part : ImportId.Part.values()) {
-if (context.regions().sync(id, part).value().getSourceRevision() == WentBack.UNREACHABLE_REVISION) {
-throw WentBack.error(id.region());
-}
-}
+        for (ImportId.Part part : ImportId.Part.values()) {
+            if (context.regions().sync(id, part).value().getSourceRevision() == WentBack.UNREACHABLE_REVISION) {
+                throw WentBack.error(id.region());
+            }
+        }
 
         if (before.getPaused()
                 && (request.getReplace() || !request.getOverrideReason().isBlank())) {
             // The agreement would apply to a later state, which the operator has not seen.
             throw RegionContext.failed(id + " is paused; run \"store region resume\" first");
         }
-        }
+    }
 
     private void requireSafe(ImportId id, RegionLink link, RegionSelection added) {
         for (String group : added.getGroupsList()) {
@@ -160,7 +164,8 @@ throw WentBack.error(id.region());
                     .anyMatch(key ->
                             view.get(Scope.records(id.namespace()).key(key), 0).isPresent());
             if (ruled && overrideReason.isBlank()) {
-                throw RegionContext.failed("group " + group + " has an approval rule here, which its first copy must override (--override REASON)");
+                throw RegionContext.failed("group " + group
+                        + " has an approval rule here, which its first copy must override (--override REASON)");
             }
         }
     }
@@ -188,7 +193,8 @@ throw WentBack.error(id.region());
         }
     }
 
-    /** Adds the differences to the source. Fails if the source refuses the selection. */ private CopiedData.Growth compare(
+    /** Adds the differences to the source. Fails if the source refuses the selection. */
+    private CopiedData.Growth compare(
             StoreClient source,
             RegionLink link,
             ImportId id,
@@ -205,10 +211,11 @@ throw WentBack.error(id.region());
             keys += growth.keys();
             bytes += growth.bytes();
         }
-        return new CopiedData.Growth(keys, bytes); }
+        return new CopiedData.Growth(keys, bytes);
+    }
 
-private void requireRoom(ImportId id, CopiedData.Growth growth) {
-for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth.keys(), growth.bytes(), 0)) {
+    private void requireRoom(ImportId id, CopiedData.Growth growth) {
+        for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth.keys(), growth.bytes(), 0)) {
             if (limit.getNeeded() > Math.max(0, limit.getFree())) {
                 throw new StoreException(
                         ErrorCode.QUOTA_EXCEEDED,
@@ -219,12 +226,19 @@ for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth
     }
 
     /** Compares the imports from a source and, unless this is a dry run, lets their next copy make them equal to it. */
-    void accept(Caller caller, StoreClient source, RegionLink link, SetLinkRequest request, SetLinkResponse.Builder response) {
+    void accept(
+            Caller caller,
+            StoreClient source,
+            RegionLink link,
+            SetLinkRequest request,
+            SetLinkResponse.Builder response) {
         Requests.between("namespaces", request.getNamespacesCount(), 0, RegionLimits.IMPORTS);
-        Map<ImportId, RegionView.Stored<RegionImportRecord>> all = Maps.toMap(of(link.getRegion()), context.regions()::imported);
+        Map<ImportId, RegionView.Stored<RegionImportRecord>> all =
+                Maps.toMap(of(link.getRegion()), context.regions()::imported);
         all.forEach((id, settings) -> {
             if (request.getNamespacesCount() == 0 || request.getNamespacesList().contains(id.namespace())) {
-                requireClearance(caller, id, settings.value().getSelection().getGroupsList(), request.getOverrideReason());
+                requireClearance(
+                        caller, id, settings.value().getSelection().getGroupsList(), request.getOverrideReason());
                 CopyDifferences.Builder differences = response.getDifferences().toBuilder();
                 try {
                     var unused = compare(source, link, id, settings.value().getSelection(), differences);
@@ -241,7 +255,9 @@ for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth
             if (response.getNamespacesList().contains(id.namespace())) {
                 List<String> groups = before.value().getSelection().getGroupsList();
                 long revision = context.server().records().reached();
-                RegionImportRecord after = accepting(id, before.value(), groups, request.getOverrideReason(), revision).setPaused(false).build();
+                RegionImportRecord after = accepting(id, before.value(), groups, request.getOverrideReason(), revision)
+                        .setPaused(false)
+                        .build();
                 commit(command(caller, id, before, after, true));
             } else if (response.getHistoryChanged()) {
                 stop(caller, id, before.value().getSelection());
@@ -254,7 +270,11 @@ for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth
         RecordCommand command = RecordCommand.by(caller.in(id.namespace()));
         for (ImportId.Part part : ImportId.Part.values()) {
             if (part.isIn(selection)) {
-                command.put(id.syncKey(part), context.regions().sync(id, part).value().toBuilder().setSourceRevision(WentBack.UNREACHABLE_REVISION).build());
+                command.put(
+                        id.syncKey(part),
+                        context.regions().sync(id, part).value().toBuilder()
+                                .setSourceRevision(WentBack.UNREACHABLE_REVISION)
+                                .build());
             }
         }
         commit(command);
@@ -281,7 +301,8 @@ for (ImportLimit limit : context.server().quotas().limits(id.namespace(), growth
         return before.toBuilder()
                 .clearAcceptedGroups()
                 .addAllAcceptedGroups(Selections.union(earlier, groups))
-                .setAcceptedAt(revision).setAcceptedUntilMs(System.currentTimeMillis() + AGREEMENT.toMillis())
+                .setAcceptedAt(revision)
+                .setAcceptedUntilMs(System.currentTimeMillis() + AGREEMENT.toMillis())
                 .setOverrideReason(overrideReason.strip());
     }
 

@@ -1,6 +1,5 @@
 package dev.store.server.service.regions;
 
-import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
@@ -17,6 +16,7 @@ import dev.store.raft.v1.RegionSyncRecord;
 import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.CopyProgress;
 import dev.store.server.core.regions.ImportFence;
+import dev.store.server.core.regions.WentBack;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -162,8 +162,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
                 stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
         if (compared) {
-            next.setAcceptedAt(fence.settings().value().getAcceptedAt())
-                    ;
+            next.setAcceptedAt(fence.settings().value().getAcceptedAt());
         }
         boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
         if (due || !next.build().equals(stored)) {
@@ -199,11 +198,12 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     @Override
     public void onInterrupted(StoreException cause) {
         stream = null;
-if (WentBack.is(cause) && seenRevision != WentBack.UNREACHABLE_REVISION) {
-seenRevision = WentBack.UNREACHABLE_REVISION;
-writing(() -> fence.record(fence.sync().toBuilder().setSourceRevision(seenRevision).build()));
-}
-progress.failed(SourceClients.explain(link.getRegion(), cause));
+        if (WentBack.is(cause) && seenRevision != WentBack.UNREACHABLE_REVISION) {
+            seenRevision = WentBack.UNREACHABLE_REVISION;
+            writing(() -> fence.record(
+                    fence.sync().toBuilder().setSourceRevision(seenRevision).build()));
+        }
+        progress.failed(SourceClients.explain(link.getRegion(), cause));
     }
 
     @Override

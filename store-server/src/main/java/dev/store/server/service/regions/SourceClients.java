@@ -110,7 +110,8 @@ record SourceClients(Optional<Path> credentials) {
             case LINK_FAILED -> cause;
             case UNIMPLEMENTED -> "region " + region + " runs a version of Store without links; upgrade it first";
             case UNAUTHENTICATED -> "region " + region + " refuses the link's credential: " + cause;
-            case PERMISSION_DENIED -> "region " + region + " refuses the link, or its role does not cover the import: " + cause;
+            case PERMISSION_DENIED ->
+                "region " + region + " refuses the link, or its role does not cover the import: " + cause;
             default -> "region " + region + " cannot be read: " + cause;
         };
     }

@@ -197,12 +197,21 @@ class CopiedGroupsTest extends TwoRegions {
     void aHeldGroupDoesNotProlongTheAgreementToDelete() {
         us.publish("local/db", "host: us-db");
         us.publish("held/app", "url: ${local/db:host}");
-        us.publish("held/keep", "a: 1"); eu.publish("held/keep", "a: 1"); us.publish("shared/a", "a: 1"); eu.regions().import_(eu.importRequest(us, groups("shared", "held")).setReplace(true).build());
+        us.publish("held/keep", "a: 1");
+        eu.publish("held/keep", "a: 1");
+        us.publish("shared/a", "a: 1");
+        eu.regions()
+                .import_(eu.importRequest(us, groups("shared", "held"))
+                        .setReplace(true)
+                        .build());
         eu.awaitError(us, "group held is held");
 
         duringOutage(() -> {
             us.delete("shared/a");
-            purge(us, "shared/a"); us.delete("held/keep"); purge(us, "held/keep"); eu.publish("local/db", "host: eu-db");
+            purge(us, "shared/a");
+            us.delete("held/keep");
+            purge(us, "held/keep");
+            eu.publish("local/db", "host: eu-db");
         });
 
         assertThat(eu.entries()).containsKeys("shared/a", "held/app", "held/keep");
@@ -334,20 +343,23 @@ class CopiedGroupsTest extends TwoRegions {
     }
 
     @Test
-void aGroupThatWasPublishedTogetherWithAHeldOneWaitsForIt() {
-us.publish("local/db", "host: us-db");
-eu.importFrom(us, groups("a", "b", "c"));
-us.config().publish(us.publication(yaml("a/x", "v: 1"), yaml("b/x", "url: ${local/db:host}")).build());
-eu.awaitError(us, "group a, b is held");
+    void aGroupThatWasPublishedTogetherWithAHeldOneWaitsForIt() {
+        us.publish("local/db", "host: us-db");
+        eu.importFrom(us, groups("a", "b", "c"));
+        us.config()
+                .publish(us.publication(yaml("a/x", "v: 1"), yaml("b/x", "url: ${local/db:host}"))
+                        .build());
+        eu.awaitError(us, "group a, b is held");
 
-us.publish("b/x", "next: ${local/db:host}");
-us.publish("c/x", "v: 1");
-await("the other group", () -> eu.entries().containsKey("c/x"));
+        us.publish("b/x", "next: ${local/db:host}");
+        us.publish("c/x", "v: 1");
+        await("the other group", () -> eu.entries().containsKey("c/x"));
 
-assertThat(eu.entries()).containsOnlyKeys("c/x");
-}
+        assertThat(eu.entries()).containsOnlyKeys("c/x");
+    }
 
-@Test void schemasAreCopiedEvenIfForcedAndApplyAfterADetach() {
+    @Test
+    void schemasAreCopiedEvenIfForcedAndApplyAfterADetach() {
         us.publish("shared/legacy", "b: 1");
         us.config()
                 .setSchema(ConfigSetSchemaRequest.newBuilder()
@@ -391,7 +403,8 @@ assertThat(eu.entries()).containsOnlyKeys("c/x");
                         .setGroup("shared")
                         .build());
         RegionImportRequest.Builder request = eu.importRequest(us, groups("shared"));
-        assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(request.build()))).hasMessageContaining("--override");
+        assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(request.build())))
+                .hasMessageContaining("--override");
         eu.regions().import_(request.setOverrideReason("new region").build());
         eu.awaitCurrent(us);
 

@@ -185,20 +185,20 @@ class CopiedServicesTest extends TwoRegions {
     }
 
     @Test
-void aDeploymentAtTheSourceDoesNotEmptyACopyInAFullNamespace() {
-us.register("pay", "old", "10.2.0.1");
-eu.importFrom(us, services("pay", "big"));
-limitKeys(1);
-us.register("big", "1", "10.2.1.1");
-eu.awaitError(us, "keys of namespace");
+    void aDeploymentAtTheSourceDoesNotEmptyACopyInAFullNamespace() {
+        us.register("pay", "old", "10.2.0.1");
+        eu.importFrom(us, services("pay", "big"));
+        limitKeys(1);
+        us.register("big", "1", "10.2.1.1");
+        eu.awaitError(us, "keys of namespace");
 
-us.register("pay", "new", "10.2.0.2");
-us.deregister("pay", "old");
+        us.register("pay", "new", "10.2.0.2");
+        us.deregister("pay", "old");
 
-await("the replacement", () -> eu.copied(us, "pay").equals(List.of("10.2.0.2")));
-}
+        await("the replacement", () -> eu.copied(us, "pay").equals(List.of("10.2.0.2")));
+    }
 
-private void limitKeys(int keys) {
+    private void limitKeys(int keys) {
         QuotasGrpc.newBlockingStub(eu.channel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace(eu.namespace)

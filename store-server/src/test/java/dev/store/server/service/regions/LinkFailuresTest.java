@@ -1,9 +1,5 @@
 package dev.store.server.service.regions;
 
-import dev.store.api.v1.RegionImportRequest;
-import dev.store.api.v1.ConfigGrpc;
-import com.google.common.net.HostAndPort;
-import dev.store.server.testing.TestCluster;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.services;
@@ -12,14 +8,17 @@ import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.files.MasterKeyFile;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.RegionImportRequest;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.RemoveLinkRequest;
@@ -28,6 +27,7 @@ import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCa;
+import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,10 +92,10 @@ class LinkFailuresTest {
                 Region us = region("us", 1);
                 Region rebuilt = new Region(directory.resolve("rebuilt"), "us", 1, Map.of())) {
             fillAndImport(us, eu);
-eu.namespace = "later";
-eu.importFrom(us, groups("shared"));
-eu.namespace = "default";
-rebuilt.publish("shared/b", "b: 1");
+            eu.namespace = "later";
+            eu.importFrom(us, groups("shared"));
+            eu.namespace = "default";
+            rebuilt.publish("shared/b", "b: 1");
 
             us.door.redirect(rebuilt.port());
             us.door.drop();
@@ -107,42 +107,56 @@ rebuilt.publish("shared/b", "b: 1");
             assertThat(plan.getDifferences().getDeletedList()).containsExactly("default: shared/a");
             assertCopyIsWhole(us, eu);
 
-            eu.regions().setLink(Region.link("us").setAccept(true).addNamespaces("default").build()); eu.awaitCurrent(us); assertThat(eu.entries()).isEqualTo(Map.of("shared/b", "b: 1")); assertThat(eu.copied(us, "pay")).isEmpty();
-eu.namespace = "later";
-eu.awaitError(us, "has lost writes");
+            eu.regions()
+                    .setLink(Region.link("us")
+                            .setAccept(true)
+                            .addNamespaces("default")
+                            .build());
+            eu.awaitCurrent(us);
+            assertThat(eu.entries()).isEqualTo(Map.of("shared/b", "b: 1"));
+            assertThat(eu.copied(us, "pay")).isEmpty();
+            eu.namespace = "later";
+            eu.awaitError(us, "has lost writes");
         }
     }
 
     @Test
-void aSourceOnAnOldDiskStaysRefusedAlthoughItsRevisionsHaveCaughtUp() throws IOException {
-try (Region eu = region("eu", 1); Region us = region("us", 1)) {
-fillAndImport(us, eu);
-us.cluster.node(0).stop();
-try (TestCluster old = us.cluster.copy(directory.resolve("old"))) {
-old.restart(old.node(0)); old.awaitReady(); us.cluster.restart(us.cluster.node(0)); us.cluster.awaitReady();
-var config = ConfigGrpc.newBlockingStub(old.leader().channel());
-us.publish("shared/a", "a: lost");
-config.publish(us.publication(yaml("shared/a", "a: other")).build());
-eu.awaitCurrent(us);
-assertThat(old.node(0).revision()).isEqualTo(us.cluster.node(0).revision());
+    void aSourceOnAnOldDiskStaysRefusedAlthoughItsRevisionsHaveCaughtUp() throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1)) {
+            fillAndImport(us, eu);
+            us.cluster.node(0).stop();
+            try (TestCluster old = us.cluster.copy(directory.resolve("old"))) {
+                old.restart(old.node(0));
+                old.awaitReady();
+                us.cluster.restart(us.cluster.node(0));
+                us.cluster.awaitReady();
+                var config = ConfigGrpc.newBlockingStub(old.leader().channel());
+                us.publish("shared/a", "a: lost");
+                config.publish(us.publication(yaml("shared/a", "a: other")).build());
+                eu.awaitCurrent(us);
+                assertThat(old.node(0).revision()).isEqualTo(us.cluster.node(0).revision());
 
-us.door.redirect(HostAndPort.fromString(old.node(0).clientEndpoint()).getPort());
-us.door.drop();
-eu.awaitError(us, "has lost writes");
-config.publish(us.publication(yaml("shared/a", "a: newer")).build());
-long age = eu.imported(us).getConfiguration().getAgeMs();
-await("the next attempt", () -> eu.imported(us).getConfiguration().getAgeMs() > age + 3_000);
+                us.door.redirect(
+                        HostAndPort.fromString(old.node(0).clientEndpoint()).getPort());
+                us.door.drop();
+                eu.awaitError(us, "has lost writes");
+                config.publish(us.publication(yaml("shared/a", "a: newer")).build());
+                long age = eu.imported(us).getConfiguration().getAgeMs();
+                await(
+                        "the next attempt",
+                        () -> eu.imported(us).getConfiguration().getAgeMs() > age + 3_000);
 
-assertThat(eu.entries()).containsEntry("shared/a", "a: lost");
-refused(ErrorCode.LINK_FAILED, () -> eu.importFrom(us, groups("more")));
-eu.regions().setLink(Region.link("us").setAccept(true).build());
-eu.awaitCurrent(us);
-assertThat(eu.entries()).containsEntry("shared/a", "a: newer");
-}
-}
-}
+                assertThat(eu.entries()).containsEntry("shared/a", "a: lost");
+                refused(ErrorCode.LINK_FAILED, () -> eu.importFrom(us, groups("more")));
+                eu.regions().setLink(Region.link("us").setAccept(true).build());
+                eu.awaitCurrent(us);
+                assertThat(eu.entries()).containsEntry("shared/a", "a: newer");
+            }
+        }
+    }
 
-/** hashicorp/consul#22868 */
+    /** hashicorp/consul#22868 */
     @Test
     void aNewLeaderGoesOnAndAConnectedButSilentLinkAges() throws IOException {
         try (Region eu = region("eu", 3);
@@ -233,10 +247,12 @@ assertThat(eu.entries()).containsEntry("shared/a", "a: newer");
             assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
 
             eu.detach(us, groups("shared"));
-RegionImportRequest withoutSecrets = eu.importRequest(us, groups("shared")).setReplace(true).build();
-assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(withoutSecrets))).hasMessageContaining("--secrets");
+            RegionImportRequest withoutSecrets =
+                    eu.importRequest(us, groups("shared")).setReplace(true).build();
+            assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(withoutSecrets)))
+                    .hasMessageContaining("--secrets");
 
-eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
+            eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
             eu.access
                     .role(
                             "monitor",

@@ -1,6 +1,5 @@
 package dev.store.server.service.regions;
 
-import java.util.stream.IntStream;
 import static dev.store.server.service.configuration.ConfigCalls.refused;
 import static dev.store.server.service.regions.Region.services;
 import static dev.store.server.testing.TestCluster.await;
@@ -24,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
@@ -146,23 +146,25 @@ class RegionFailoverTest extends TwoRegions {
     }
 
     @Test
-void theFirstInstanceThatRecoversFromAMassFailureDoesNotBringBackTheDeadOnes() {
-runInBoth("pay");
-List<String> ids = IntStream.rangeClosed(1, 10).mapToObj(String::valueOf).toList();
-ids.forEach(id -> eu.register("pay", id, "10.1.0." + id));
-eu.policy("pay", to("us"));
-ids.forEach(id -> eu.report("pay", id, false));
-eu.awaitCalled("pay", "10.2.0.1");
+    void theFirstInstanceThatRecoversFromAMassFailureDoesNotBringBackTheDeadOnes() {
+        runInBoth("pay");
+        List<String> ids =
+                IntStream.rangeClosed(1, 10).mapToObj(String::valueOf).toList();
+        ids.forEach(id -> eu.register("pay", id, "10.1.0." + id));
+        eu.policy("pay", to("us"));
+        ids.forEach(id -> eu.report("pay", id, false));
+        eu.awaitCalled("pay", "10.2.0.1");
 
-eu.report("pay", "1", true);
-eu.awaitCurrent(us);
-assertThat(eu.addresses(eu.query("pay"))).containsExactly("10.1.0.1", "10.2.0.1");
+        eu.report("pay", "1", true);
+        eu.awaitCurrent(us);
+        assertThat(eu.addresses(eu.query("pay"))).containsExactly("10.1.0.1", "10.2.0.1");
 
-ids.forEach(id -> eu.report("pay", id, true));
-await("the return", () -> !eu.addresses(eu.query("pay")).contains("10.2.0.1"));
-}
+        ids.forEach(id -> eu.report("pay", id, true));
+        await("the return", () -> !eu.addresses(eu.query("pay")).contains("10.2.0.1"));
+    }
 
-@Test void onlyTheDefaultVersionCountsAsHealthy() {
+    @Test
+    void onlyTheDefaultVersionCountsAsHealthy() {
         eu.register(Region.instance("pay", "1", "10.1.0.1").setVersion("2"));
         us.register(Region.instance("pay", "1", "10.2.0.1").setVersion("1"));
         eu.importFrom(us, services("pay"));

@@ -153,8 +153,11 @@ public final class ServiceReads {
         // The response is about the local instances, whose change is visible before the callers' snapshot is.
         ResolvedService called =
                 request.failsOver() ? request.services().service(ConsulBackend.namespace(request), service) : null;
-        if (called != null) { return called.revision(); }
-return response.getKnown() ? response.getLastChangeRevision()
+        if (called != null) {
+            return called.revision();
+        }
+        return response.getKnown()
+                ? response.getLastChangeRevision()
                 : Math.min(absentRevision(request), response.getHeader().getRevision());
     }
 

@@ -1,11 +1,6 @@
 package dev.store.server.service.configuration.regions;
 
-import dev.store.server.service.configuration.state.EntryState;
-import dev.store.server.service.configuration.state.EntryVersion;
-import dev.store.server.core.regions.WentBack;
 import com.google.common.collect.Sets;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigOrigin;
@@ -19,11 +14,14 @@ import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.regions.CopiedData;
+import dev.store.server.core.regions.WentBack;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryState;
+import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -75,11 +73,13 @@ final class ConfigExporter implements CopiedData.Exporter {
                 }
                 EntryName name = ConfigRequests.entryOrGroup(caller.namespace(), parts[0], parts[1]);
                 EntryState state = copy.getSchema() ? null : context.view().entry(name);
-EntryVersion newest = state == null ? null : state.newest();
-if (newest != null && newest.entry().getRevision() == copy.getVersion() && newest.entry().getPublishedAtMs() != copy.getPublishedAtMs()) {
-throw WentBack.error(region);
-}
-if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
+                EntryVersion newest = state == null ? null : state.newest();
+                if (newest != null
+                        && newest.entry().getRevision() == copy.getVersion()
+                        && newest.entry().getPublishedAtMs() != copy.getPublishedAtMs()) {
+                    throw WentBack.error(region);
+                }
+                if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
                     (copy.getSchema() ? schemas : entries).put(name, copy.getVersion());
                 } else {
                     (copy.getSchema() ? schema(name, ConfigSchema.getDefaultInstance()) : missing(name))
@@ -169,7 +169,8 @@ if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
                 .setOrigin(ConfigOrigin.newBuilder()
                         .setRegion(region)
                         .setVersion(version.getVersion())
-                        .setRevision(version.getRevision()).setPublishedAtMs(version.getPublishedAtMs())
+                        .setRevision(version.getRevision())
+                        .setPublishedAtMs(version.getPublishedAtMs())
                         .setPrincipal(version.getPrincipal()));
         // A canary version can be approved at a later step.
         version.getCanaryStepsList().stream()

@@ -1,9 +1,7 @@
 package dev.store.server.service.configuration.regions;
 
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import com.google.common.collect.Sets;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -23,7 +21,9 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,9 +60,9 @@ final class ConfigImporter implements CopiedData.Importer {
     private final Map<EntryName, String> kept = new TreeMap<>();
 
     /** For a group with unreleased changes: the groups that were published together with those, and itself. */
-private final Map<String, Set<String>> tied = new HashMap<>();
+    private final Map<String, Set<String>> tied = new HashMap<>();
 
-private String held = "";
+    private String held = "";
     private boolean changed;
     private long triedAt;
     private long triedNanos;
@@ -81,7 +81,9 @@ private String held = "";
         List<KnownCopy> known = new ArrayList<>();
         local.entries()
                 .forEach((name, entry) -> known.add(KnownCopy.newBuilder()
-                        .setName(name.toString()).setPublishedAtMs(entry.getOrigin().getPublishedAtMs()).setVersion(
+                        .setName(name.toString())
+                        .setPublishedAtMs(entry.getOrigin().getPublishedAtMs())
+                        .setVersion(
                                 fence.isAccepted(name.group())
                                         ? 0
                                         : entry.getOrigin().getRevision())
@@ -162,35 +164,38 @@ private String held = "";
     }
 
     /** Tries all groups together first, and then those that no publication ties to a held one. */
-private void release() {
+    private void release() {
         changed = false;
         triedAt = GroupStates.revision(context.view());
         Set<String> groups = pendingGroups();
         held = "";
         if (!groups.isEmpty() && !release(groups) && groups.size() > 1) {
             Set<Set<String>> units = tie(groups);
-while (units.removeIf(this::release)) { held = ""; } }
-tied.keySet().retainAll(pendingGroups());
+            while (units.removeIf(this::release)) {
+                held = "";
+            }
+        }
+        tied.keySet().retainAll(pendingGroups());
         triedNanos = System.nanoTime();
     }
 
     /** Returns the smallest sets of groups that can be released apart. A tie outlasts the versions that made it. */
-private Set<Set<String>> tie(Set<String> groups) {
-groups.forEach(group -> tied.putIfAbsent(group, Set.of(group)));
-Map<Long, String> byRevision = new HashMap<>();
-entries.forEach((name, entry) -> {
-long revision = entry.getOrigin().getRevision();
-String other = revision == 0 ? null : byRevision.putIfAbsent(revision, name.group());
-Set<String> own = tied.getOrDefault(name.group(), Set.of());
-if (other != null && !own.contains(other)) {
-Set<String> both = new TreeSet<>(Sets.union(own, tied.getOrDefault(other, Set.of())));
-both.forEach(group -> tied.put(group, both));
-}
-});
-return groups.stream().map(tied::get).collect(Collectors.toCollection(LinkedHashSet::new));
-}
+    private Set<Set<String>> tie(Set<String> groups) {
+        groups.forEach(group -> tied.putIfAbsent(group, Set.of(group)));
+        Map<Long, String> byRevision = new HashMap<>();
+        entries.forEach((name, entry) -> {
+            long revision = entry.getOrigin().getRevision();
+            String other = revision == 0 ? null : byRevision.putIfAbsent(revision, name.group());
+            Set<String> own = tied.getOrDefault(name.group(), Set.of());
+            if (other != null && !own.contains(other)) {
+                Set<String> both = new TreeSet<>(Sets.union(own, tied.getOrDefault(other, Set.of())));
+                both.forEach(group -> tied.put(group, both));
+            }
+        });
+        return groups.stream().map(tied::get).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
 
-private Set<String> pendingGroups() {
+    private Set<String> pendingGroups() {
         return Stream.concat(entries.keySet().stream(), dueSchemas().keySet().stream())
                 .map(EntryName::group)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -223,12 +228,16 @@ private Set<String> pendingGroups() {
     }
 
     /** The advice for a publisher, which follows the cause, does not apply to a copy. */
-private static String explain(StoreException error) {
-String message = String.valueOf(error.getMessage());
-return error.code() == ErrorCode.PLACEHOLDER_UNRESOLVED ? message.replaceFirst("; provide the missing values first.*", "") + "; publish or import the missing entry here, and a secret with --secrets" : message;
-}
+    private static String explain(StoreException error) {
+        String message = String.valueOf(error.getMessage());
+        return error.code() == ErrorCode.PLACEHOLDER_UNRESOLVED
+                ? message.replaceFirst("; provide the missing values first.*", "")
+                        + "; publish or import the missing entry here, and a secret with --secrets"
+                : message;
+    }
 
-@Override public List<String> kept() {
+    @Override
+    public List<String> kept() {
         return Stream.concat(
                         kept.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue()),
                         schemas.values().stream()

@@ -69,9 +69,11 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
             EntryName name = EntryName.of(id.namespace(), entry.getKey());
             if (entry.getSecret() && !selection.getSecretGroupsList().contains(name.group())) {
                 if (local.getOrDefault(name, ConfigEntry.getDefaultInstance()).getSecret()) {
-throw new StoreException(ErrorCode.LINK_FAILED, name + " is a secret in both regions, and would be deleted here; pass --secrets");
-}
-differences.setWithheld(differences.getWithheld() + 1);
+                    throw new StoreException(
+                            ErrorCode.LINK_FAILED,
+                            name + " is a secret in both regions, and would be deleted here; pass --secrets");
+                }
+                differences.setWithheld(differences.getWithheld() + 1);
                 continue;
             }
             ConfigEntry present = local.remove(name);

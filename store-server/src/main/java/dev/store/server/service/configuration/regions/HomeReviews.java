@@ -34,7 +34,8 @@ record HomeReviews(Map<EntryName, ConfigEntry> originals, ImportFence fence, Set
                         ErrorCode.APPROVAL_REQUIRED,
                         name + " needs approval here, but was not reviewed in region "
                                 + fence.id().region()
-                                + "; release it there with --request, or run \"store region resume " + fence.id().region() + " --accept --override REASON\"");
+                                + "; release it there with --request, or run \"store region resume "
+                                + fence.id().region() + " --accept --override REASON\"");
             }
             String reason = fence.settings().value().getOverrideReason();
             override = new Stamp(

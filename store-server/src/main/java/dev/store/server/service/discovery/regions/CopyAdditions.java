@@ -1,23 +1,23 @@
 package dev.store.server.service.discovery.regions;
 
-import java.util.concurrent.CompletionException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
-import java.util.HashMap;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.Instance;
+import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.regions.ImportFence;
 import dev.store.server.service.discovery.request.InstanceKey;
+import dev.store.server.service.discovery.view.ServiceSnapshot;
+import dev.store.server.service.discovery.view.ServiceView;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import dev.store.server.core.records.RecordFeed;
-import dev.store.server.service.discovery.view.ServiceSnapshot;
-import dev.store.server.service.discovery.view.ServiceView;
-import dev.store.api.error.StoreException;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import dev.store.api.v1.Instance;
-import java.time.Duration;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +55,8 @@ final class CopyAdditions {
     }
 
     void put(Instance instance) {
-        waiting.computeIfAbsent(instance.getService(), service -> new LinkedHashMap<>()).put(InstanceKey.of(instance), instance);
+        waiting.computeIfAbsent(instance.getService(), service -> new LinkedHashMap<>())
+                .put(InstanceKey.of(instance), instance);
     }
 
     void forget(String service) {
@@ -104,7 +105,9 @@ final class CopyAdditions {
         try {
             for (String service : services) {
                 batch.create(service);
-                waiting.getOrDefault(service, Map.of()).values().stream().limit(each).forEach(batch::put);
+                waiting.getOrDefault(service, Map.of()).values().stream()
+                        .limit(each)
+                        .forEach(batch::put);
             }
             batch.flush();
         } catch (StoreException | CompletionException e) {
@@ -119,7 +122,8 @@ final class CopyAdditions {
     }
 
     private @Nullable Map<InstanceKey, Instance> unwritten(String service, Map<InstanceKey, Instance> instances) {
-        ServiceSnapshot copy = view.copies(fence.id().namespace(), fence.id().region()).get(service);
+        ServiceSnapshot copy =
+                view.copies(fence.id().namespace(), fence.id().region()).get(service);
         if (copy == null) {
             return instances;
         }

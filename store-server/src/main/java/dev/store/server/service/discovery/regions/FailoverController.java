@@ -117,8 +117,8 @@ public final class FailoverController {
                 .limit(needed)
                 .count();
         // The callers of a protected service also get its failed instances, so a healthy target is better.
-boolean enough = healthy >= needed && !service.isProtected();
-boolean evacuated = regions.isEvacuated();
+        boolean enough = healthy >= needed && !service.isProtected();
+        boolean evacuated = regions.isEvacuated();
         List<FailoverChoice.Target> targets = new ArrayList<>();
         if (!enough || evacuated || service.summary().hasFailover()) {
             for (String target : service.policy().getFailoverList()) {
