@@ -39,6 +39,7 @@ class CallerRulesTest {
                         "KeyManager.java",
                         "MemberService.java",
                         "PeerCallbackService.java",
+                        "RegionReport.java",
                         "RolloutStatusCollector.java",
                         "SubscriberSurvey.java");
     }

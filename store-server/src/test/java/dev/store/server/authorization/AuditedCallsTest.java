@@ -61,6 +61,7 @@ class AuditedCallsTest {
             "store.v1.Imports/Check",
             "store.v1.Maintenance/Diagnose",
             "store.v1.Maintenance/Hash",
+            "store.v1.Regions/Status",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
             "etcdserverpb.Auth/RoleGet",

@@ -25,7 +25,7 @@ final class GeneratedRequests {
     private static final int DEPTH = 5;
 
     /** Fields that select no data, and would only make a request invalid. */
-    private static final Set<String> IGNORED = Set.of("read", "operation");
+    private static final Set<String> IGNORED = Set.of("read", "operation", "from_region");
 
     /** The fields that a minimal valid request has. */
     private static final Set<String> ESSENTIAL = Set.of(

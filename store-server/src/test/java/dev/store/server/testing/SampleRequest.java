@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class SampleRequest {
     private static final int DEPTH = 4;
 
-    /** Optional fields whose generated values would be rejected as invalid before authorization. */
-    private static final Set<String> LEFT_OUT = Set.of("namespace", "operation", "read", "continuation");
+    /** Optional fields whose generated values would be rejected as invalid before authorization, or need a further permission. */
+    private static final Set<String> LEFT_OUT =
+            Set.of("namespace", "operation", "read", "continuation", "secret_groups");
 
     private SampleRequest() {}
 
