@@ -159,7 +159,7 @@ public final class PlanSource {
         String prefix = group + "/";
         return hasSelection()
                 || scope.contains(group)
-                || Stream.of(drafts, withheld, schemas)
+                || Stream.<NavigableMap<String, ?>>of(drafts, withheld, schemas)
                         .map(items -> items.ceilingKey(prefix))
                         .anyMatch(name -> name != null && name.startsWith(prefix));
     }

@@ -1,8 +1,8 @@
 package dev.store.server.authorization;
 
-import static dev.store.server.service.configuration.ConfigCalls.refused;
-import static dev.store.server.service.configuration.ConfigCalls.release;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.release;
+import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -44,7 +44,7 @@ public final class CopyProgress {
             this.startedNanos = nanoClock.getAsLong();
         }
 
-        /** @param askedNanos when the request that the source has confirmed was sent */
+        /** Records that the source has confirmed the copy, in response to a request that was sent at {@code askedNanos}. */
         public synchronized void proven(long askedNanos, boolean sourceEvacuated, List<String> kept) {
             provenNanos = OptionalLong.of(askedNanos);
             status.clear().setSourceEvacuated(sourceEvacuated).addAllKept(kept);

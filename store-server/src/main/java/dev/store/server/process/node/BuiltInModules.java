@@ -1,5 +1,8 @@
 package dev.store.server.process.node;
 
+import dev.store.server.core.regions.CopiedData;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import dev.store.server.compat.consul.ConsulModule;
 import dev.store.server.compat.dns.DnsModule;
 import dev.store.server.compat.etcd.EtcdModule;
@@ -50,7 +53,7 @@ public final class BuiltInModules {
     private BuiltInModules() {}
 
     public static List<ServerModule> of(NodeThreads threads, ServerSettings settings) {
-        AdapterSettings adapters = settings.adapters();
+        
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         RegionView regions = new RegionView(settings.cluster().region().orElse(""));
@@ -79,15 +82,7 @@ public final class BuiltInModules {
                 new SubscriptionModule(
                         () -> new Topics(services.topic(), routing.topic(), config.topic()), subscribers),
                 new GatewayModule(gateway, gateways, policies, called),
-                new RegionsModule(
-                        regions,
-                        progress,
-                        services.known(),
-                        () -> Map.of(
-                                ImportId.Part.SERVICES,
-                                services.copies(),
-                                ImportId.Part.CONFIGURATION,
-                                config.copies())),
+                new RegionsModule(regions, progress, services.known(), () -> copies(services, config)),
                 new LockModule(),
                 new AccessModule(),
                 new AuditModule(),
@@ -95,13 +90,7 @@ public final class BuiltInModules {
                 imports,
                 backup,
                 new EventsModule()));
-        for (Adapter adapter : Adapter.values()) {
-            if (!adapters.isEnabled(adapter)) {
-                modules.add(new DisabledAdapter(adapter));
-                continue;
-            }
-            ServerModule module =
-                    switch (adapter) {
+        modules.addAll(adapters(settings.adapters(), adapter -> switch (adapter) {
                         case ETCD -> new EtcdModule();
                         case CONSUL -> new ConsulModule(services.known(), regions);
                         case EUREKA -> new EurekaModule(services.known());
@@ -112,12 +101,14 @@ public final class BuiltInModules {
                         case ZOOKEEPER ->
                             new ZooKeeperModule(
                                     settings.zookeeper(), services.known(), services::writer, imports::serveZnodes);
-                    };
-            modules.add(module);
-        }
-        if (!adapters.isEnabled(Adapter.XDS)) {
-            modules.add(new DisabledXds(certificates));
-        }
-        return modules;
-    }
+                    }));
+if (!settings.adapters().isEnabled(Adapter.XDS)) { modules.add(new DisabledXds(certificates)); } return modules; }
+
+private static Map<ImportId.Part, CopiedData> copies(DiscoveryModule services, ConfigModule config) {
+return Map.of(ImportId.Part.SERVICES, services.copies(), ImportId.Part.CONFIGURATION, config.copies());
+}
+
+private static List<ServerModule> adapters(AdapterSettings settings, Function<Adapter, ServerModule> create) {
+return Stream.of(Adapter.values()).map(adapter -> settings.isEnabled(adapter) ? create.apply(adapter) : new DisabledAdapter(adapter)).toList();
+}
 }

@@ -2,11 +2,12 @@ package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.instance;
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigGrayRule;
@@ -112,7 +113,7 @@ class AutoAbortTest {
     void onlyRejectionsOfTheCanaryVersionByItsInstancesCount() {
         Node node = cluster.follower();
         config(node)
-                .publish(ConfigCalls.release(text(ENTRY, "stable")).toBuilder()
+                .publish(ConfigMessages.release(text(ENTRY, "stable")).toBuilder()
                         .setNamespace(SHARED.namespace())
                         .build());
         start(request("x").setAutoAbort(2));

@@ -1,5 +1,8 @@
 package dev.store.server.service.configuration;
 
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static dev.store.server.testing.ConfigMessages.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -29,27 +32,8 @@ public final class ConfigCalls {
         return ConfigGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Duration.ofSeconds(20));
     }
 
-    public static ConfigKey key(String groupAndName) {
-        int slash = groupAndName.indexOf('/');
-        return ConfigKey.newBuilder()
-                .setGroup(groupAndName.substring(0, slash))
-                .setName(groupAndName.substring(slash + 1))
-                .build();
-    }
-
     static ConfigDraft.Builder text(String entry, String content) {
         return typed(entry, ConfigType.CONFIG_TYPE_TEXT, content);
-    }
-
-    public static ConfigDraft.Builder typed(String entry, ConfigType type, String content) {
-        return ConfigDraft.newBuilder().setKey(key(entry)).setType(type).setContent(ByteString.copyFromUtf8(content));
-    }
-
-    public static ConfigPublishRequest release(ConfigDraft.Builder... drafts) {
-        return ConfigPublishRequest.newBuilder()
-                .addAllDrafts(
-                        List.of(drafts).stream().map(ConfigDraft.Builder::build).toList())
-                .build();
     }
 
     public static ConfigPublishResponse publish(Node node, ConfigDraft.Builder... drafts) {
@@ -92,12 +76,4 @@ public final class ConfigCalls {
         return ConfigInstance.newBuilder().setId(id);
     }
 
-    /** Makes a call that must fail with the given code, and returns the error. */
-    public static StoreException refused(ErrorCode code, ThrowingCallable call) {
-        Throwable thrown = catchThrowable(call);
-        assertThat(thrown).as("an error").isNotNull();
-        StoreException error = GrpcErrors.fromGrpc(thrown);
-        assertThat(error.code()).as(String.valueOf(error.getMessage())).isEqualTo(code);
-        return error;
-    }
 }

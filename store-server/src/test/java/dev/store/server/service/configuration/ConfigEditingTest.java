@@ -1,15 +1,16 @@
 package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigBrowseRequest;
@@ -171,7 +172,7 @@ class ConfigEditingTest extends OneConfigNode {
     void onlyADryRunCanAssumeThatASchemaIsGone() {
         attachSchema();
         ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
-                .addDrafts(ConfigCalls.typed(entry("a"), ConfigType.CONFIG_TYPE_YAML, "db: {port: 2}"))
+                .addDrafts(ConfigMessages.typed(entry("a"), ConfigType.CONFIG_TYPE_YAML, "db: {port: 2}"))
                 .addAssumedSchemas(ConfigSchema.newBuilder().setGroup(group));
 
         assertThatThrownBy(() -> config(node).publish(request.build())).hasMessageContaining("only in a dry run");
@@ -207,7 +208,7 @@ class ConfigEditingTest extends OneConfigNode {
                 .extracting(ConfigProblem::getWarning)
                 .containsExactly(true);
         assertThat(ConfigCalls.publish(
-                                node(), ConfigCalls.typed(entry("a"), ConfigType.CONFIG_TYPE_PROPERTIES, content))
+                                node(), ConfigMessages.typed(entry("a"), ConfigType.CONFIG_TYPE_PROPERTIES, content))
                         .getWarnings(0))
                 .contains("\"fee\" is repeated");
     }

@@ -1,9 +1,9 @@
 package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 

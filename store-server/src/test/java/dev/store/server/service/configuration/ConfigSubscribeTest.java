@@ -4,12 +4,13 @@ import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.content;
 import static dev.store.server.service.configuration.ConfigCalls.get;
 import static dev.store.server.service.configuration.ConfigCalls.instance;
-import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.ConfigAck;
@@ -404,7 +405,7 @@ class ConfigSubscribeTest {
                 cluster.node(0), WireSubscriber.to("g/a").setInstance(ConfigCalls.instance("py-1")))) {
             subscriber.awaitChanges(1);
             var other = ConfigCalls.config(cluster.node(1));
-            ConfigCalls.refused(
+            ConfigMessages.refused(
                     ErrorCode.INVALID_ARGUMENT,
                     () -> other.acknowledge(request.setInstanceId("py-2").build()));
             other.acknowledge(request.setInstanceId("py-1").build());

@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.service.configuration.ConfigCalls.key;
+import static dev.store.server.testing.ConfigMessages.key;
 
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigHistoryRequest;

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration;
 
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigChange;
 import dev.store.api.v1.ConfigEntry;
@@ -60,7 +61,7 @@ final class WireSubscriber implements AutoCloseable {
     static ConfigSubscription.Builder to(String... entries) {
         ConfigSubscription.Builder subscription = ConfigSubscription.newBuilder();
         for (String entry : entries) {
-            subscription.addEntries(ConfigCalls.key(entry));
+            subscription.addEntries(ConfigMessages.key(entry));
         }
         return subscription;
     }
@@ -68,7 +69,7 @@ final class WireSubscriber implements AutoCloseable {
     void acknowledge(String entry, long version, String why) {
         requests.onNext(ConfigSubscribeRequest.newBuilder()
                 .setAck(ConfigAck.newBuilder()
-                        .setKey(ConfigCalls.key(entry))
+                        .setKey(ConfigMessages.key(entry))
                         .setVersion(version)
                         .setFailure(why))
                 .build());

@@ -1,7 +1,7 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.yaml;
 import static dev.store.server.testing.TestCluster.await;

@@ -1,6 +1,6 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.services;
 import static dev.store.server.service.regions.Region.yaml;
@@ -246,12 +246,22 @@ class LinkFailuresTest {
             assertThat(eu.entry("shared/db").getSecret()).isTrue();
             assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
 
+assertSecretIsNotDroppedByAccident(us, eu);
+assertStatusHidesUnreadableServices(eu);
+}
+assertSecretIsEncrypted();
+}
+
+private static void assertSecretIsNotDroppedByAccident(Region us, Region eu) {
             eu.detach(us, groups("shared"));
             RegionImportRequest withoutSecrets =
                     eu.importRequest(us, groups("shared")).setReplace(true).build();
             assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(withoutSecrets)))
                     .hasMessageContaining("--secrets");
 
+}
+
+private static void assertStatusHidesUnreadableServices(Region eu) {
             eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
             eu.access
                     .role(
@@ -267,7 +277,9 @@ class LinkFailuresTest {
                     .singleElement()
                     .asString()
                     .doesNotContain("pay", "private");
-        }
+}
+
+private void assertSecretIsEncrypted() throws IOException {
         try (Stream<Path> files = Files.walk(directory.resolve("eu"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("hunter2"))

@@ -1,10 +1,11 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.HostAndPort;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -252,7 +253,7 @@ final class Region implements AutoCloseable {
     }
 
     ConfigPublishRequest.Builder publication(ConfigDraft.Builder... drafts) {
-        return ConfigCalls.release(drafts).toBuilder().setNamespace(namespace);
+        return ConfigMessages.release(drafts).toBuilder().setNamespace(namespace);
     }
 
     static ConfigDraft.Builder yaml(String entry, String content) {

@@ -1,6 +1,6 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.services;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -91,7 +91,7 @@ final class ConfigExporter implements CopiedData.Exporter {
 
     @Override
     public boolean compare() {
-        long changedAt = context.view().lastChange(caller.namespace(), selection.getGroupsList());
+        long changedAt = context.view().groupRevisions().lastChange(caller.namespace(), selection.getGroupsList());
         if (changedAt == comparedAt) {
             return false;
         }

@@ -49,8 +49,6 @@ public final class ConfigView implements RecordView {
             RecordKind.CONFIG_SCHEMA,
             RecordKind.CONFIG_POLICY);
 
-    private static final int GROUP_SLOTS = 1_024;
-
     /** Receives changes on the feed thread, while the view is locked. */
     public interface Listener {
         /** Called with the entries that one revision changed. */
@@ -78,10 +76,7 @@ public final class ConfigView implements RecordView {
     private volatile State current = new State();
     private State loading = new State();
     private long revision;
-
-    /** The revision of the last change to the groups with the same hash. */
-    private final long[] groupRevisions = new long[GROUP_SLOTS];
-
+    private final GroupRevisions groupRevisions = new GroupRevisions();
     private final ReferenceIndex references =
             new ReferenceIndex(Runtime.getRuntime().maxMemory() / 32);
     private final ConfigMemory memory = new ConfigMemory(references);
@@ -135,16 +130,8 @@ public final class ConfigView implements RecordView {
         action.accept(revision);
     }
 
-    /** A revision after which none of the groups has changed. It rarely follows the changes of other groups. */
-    public synchronized long lastChange(String namespace, List<String> groups) {
-        return groups.stream()
-                .mapToLong(group -> groupRevisions[slot(namespace, group)])
-                .max()
-                .orElse(0);
-    }
-
-    private static int slot(String namespace, String group) {
-        return Math.floorMod(31 * namespace.hashCode() + group.hashCode(), GROUP_SLOTS);
+    public GroupRevisions groupRevisions() {
+        return groupRevisions;
     }
 
     public ReferenceIndex references() {
@@ -289,7 +276,7 @@ public final class ConfigView implements RecordView {
         current = loading;
         loading = new State();
         revision = at;
-        Arrays.fill(groupRevisions, at);
+        groupRevisions.changedAll(at);
         references.reloaded(current.entries.values());
         memory.loaded(current.entries.values(), current.schemas.values(), current.policies.size());
         listener.reloaded(at);
@@ -303,7 +290,7 @@ public final class ConfigView implements RecordView {
         Map<EntryName, RecordChange> grays = new HashMap<>();
         for (RecordChange change : changes) {
             EntryName name = EntryName.of(change.namespace(), change.key());
-            groupRevisions[slot(name.namespace(), name.group())] = at;
+            groupRevisions.changed(name, at);
             switch (change.kind()) {
                 case CONFIG -> {
                     entries.put(name, change);

@@ -3,8 +3,8 @@ package dev.store.server.service.configuration.format;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_PROPERTIES;
 import static dev.store.api.v1.ConfigType.CONFIG_TYPE_YAML;
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

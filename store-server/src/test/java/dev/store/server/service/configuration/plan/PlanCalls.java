@@ -1,6 +1,6 @@
 package dev.store.server.service.configuration.plan;
 
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.typed;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.plan.PlanSource;

@@ -1,6 +1,6 @@
 package dev.store.server.service.configuration.plan;
 
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;

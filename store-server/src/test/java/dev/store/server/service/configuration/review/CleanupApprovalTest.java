@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.typed;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;

@@ -1,11 +1,12 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
 import static dev.store.server.service.configuration.plan.PlanCalls.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.ConfigMessages;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
@@ -82,7 +83,7 @@ class PlanApprovalTest extends OneReviewNode {
         config("alice")
                 .delete(ConfigDeleteRequest.newBuilder()
                         .setNamespace(namespace)
-                        .addDeletions(ConfigDeletion.newBuilder().setKey(ConfigCalls.key("shared/db")))
+                        .addDeletions(ConfigDeletion.newBuilder().setKey(ConfigMessages.key("shared/db")))
                         .build());
 
         refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> review("bob").approve(decision(id)));

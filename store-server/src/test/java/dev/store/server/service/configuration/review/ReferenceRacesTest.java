@@ -2,8 +2,8 @@ package dev.store.server.service.configuration.review;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.service.configuration.ConfigCalls.refused;
-import static dev.store.server.service.configuration.ConfigCalls.release;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.release;
 import static dev.store.server.service.configuration.review.OneReviewNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.service.configuration.ConfigCalls.key;
-import static dev.store.server.service.configuration.ConfigCalls.release;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.release;
+import static dev.store.server.testing.ConfigMessages.typed;
 
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;

@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.service.configuration.ConfigCalls.refused;
-import static dev.store.server.service.configuration.ConfigCalls.typed;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
