@@ -52,8 +52,10 @@ public final class ExitCode {
                     SCHEMA_NOT_FOUND,
                     GRAY_NOT_FOUND,
                     REQUEST_NOT_FOUND,
-                    REGION_NOT_FOUND, LATCH_NOT_FOUND, WAIT_TIMEOUT -> NO;
-case USER_NOT_FOUND, ROLE_NOT_FOUND, TOKEN_NOT_FOUND -> NO;
+                    REGION_NOT_FOUND,
+                    LATCH_NOT_FOUND,
+                    WAIT_TIMEOUT -> NO;
+            case USER_NOT_FOUND, ROLE_NOT_FOUND, TOKEN_NOT_FOUND -> NO;
             case INVALID_ARGUMENT, DUPLICATE_KEY, TOO_LARGE, RESULT_TOO_LARGE, CONTENT_MALFORMED, SCHEMA_MALFORMED ->
                 USAGE;
             case NO_LEADER,

@@ -2,21 +2,15 @@ package dev.store.server.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigGetRequest;
-import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.testing.TestCluster.Node;
-import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -51,5 +45,4 @@ public final class ConfigMessages {
         assertThat(error.code()).as(String.valueOf(error.getMessage())).isEqualTo(code);
         return error;
     }
-
 }

@@ -1,8 +1,5 @@
 package dev.store.server.process.node;
 
-import dev.store.server.core.regions.CopiedData;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import dev.store.server.compat.consul.ConsulModule;
 import dev.store.server.compat.dns.DnsModule;
 import dev.store.server.compat.etcd.EtcdModule;
@@ -18,6 +15,7 @@ import dev.store.server.core.gateway.GatewayPublication;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.CopyProgress;
 import dev.store.server.core.regions.ImportId;
 import dev.store.server.core.regions.RegionView;
@@ -47,13 +45,15 @@ import dev.store.server.settings.ServerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Creates the modules of a node. The classes of a disabled adapter are never loaded. */
 public final class BuiltInModules {
     private BuiltInModules() {}
 
     public static List<ServerModule> of(NodeThreads threads, ServerSettings settings) {
-        
+
         PolicyParser traffic = new PolicyParser(ConfigModule.trees());
         PolicyView policies = new PolicyView(traffic);
         RegionView regions = new RegionView(settings.cluster().region().orElse(""));
@@ -91,24 +91,29 @@ public final class BuiltInModules {
                 backup,
                 new EventsModule()));
         modules.addAll(adapters(settings.adapters(), adapter -> switch (adapter) {
-                        case ETCD -> new EtcdModule();
-                        case CONSUL -> new ConsulModule(services.known(), regions);
-                        case EUREKA -> new EurekaModule(services.known());
-                        case SPRING -> new SpringModule();
-                        case DNS -> new DnsModule(services.known(), regions);
-                        case XDS -> new XdsModule(called, policies, gateways, certificates, threads.watches());
-                        case JSON -> new ConsoleModule();
-                        case ZOOKEEPER ->
-                            new ZooKeeperModule(
-                                    settings.zookeeper(), services.known(), services::writer, imports::serveZnodes);
-                    }));
-if (!settings.adapters().isEnabled(Adapter.XDS)) { modules.add(new DisabledXds(certificates)); } return modules; }
+            case ETCD -> new EtcdModule();
+            case CONSUL -> new ConsulModule(services.known(), regions);
+            case EUREKA -> new EurekaModule(services.known());
+            case SPRING -> new SpringModule();
+            case DNS -> new DnsModule(services.known(), regions);
+            case XDS -> new XdsModule(called, policies, gateways, certificates, threads.watches());
+            case JSON -> new ConsoleModule();
+            case ZOOKEEPER ->
+                new ZooKeeperModule(settings.zookeeper(), services.known(), services::writer, imports::serveZnodes);
+        }));
+        if (!settings.adapters().isEnabled(Adapter.XDS)) {
+            modules.add(new DisabledXds(certificates));
+        }
+        return modules;
+    }
 
-private static Map<ImportId.Part, CopiedData> copies(DiscoveryModule services, ConfigModule config) {
-return Map.of(ImportId.Part.SERVICES, services.copies(), ImportId.Part.CONFIGURATION, config.copies());
-}
+    private static Map<ImportId.Part, CopiedData> copies(DiscoveryModule services, ConfigModule config) {
+        return Map.of(ImportId.Part.SERVICES, services.copies(), ImportId.Part.CONFIGURATION, config.copies());
+    }
 
-private static List<ServerModule> adapters(AdapterSettings settings, Function<Adapter, ServerModule> create) {
-return Stream.of(Adapter.values()).map(adapter -> settings.isEnabled(adapter) ? create.apply(adapter) : new DisabledAdapter(adapter)).toList();
-}
+    private static List<ServerModule> adapters(AdapterSettings settings, Function<Adapter, ServerModule> create) {
+        return Stream.of(Adapter.values())
+                .map(adapter -> settings.isEnabled(adapter) ? create.apply(adapter) : new DisabledAdapter(adapter))
+                .toList();
+    }
 }

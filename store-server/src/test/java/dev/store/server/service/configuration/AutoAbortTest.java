@@ -2,12 +2,11 @@ package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.instance;
+import static dev.store.server.service.configuration.ConfigCalls.text;
 import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.testing.ConfigMessages.refused;
-import static dev.store.server.service.configuration.ConfigCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigGrayRule;
@@ -15,6 +14,7 @@ import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.SharedCluster;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;

@@ -1,28 +1,18 @@
 package dev.store.server.service.configuration;
 
 import static dev.store.server.testing.ConfigMessages.key;
-import static dev.store.server.testing.ConfigMessages.typed;
 import static dev.store.server.testing.ConfigMessages.release;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static dev.store.server.testing.ConfigMessages.typed;
 
-import com.google.protobuf.ByteString;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigInstance;
-import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.testing.TestCluster.Node;
 import java.time.Duration;
-import java.util.List;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Shortcuts for the gRPC calls of the configuration service. */
 public final class ConfigCalls {
@@ -75,5 +65,4 @@ public final class ConfigCalls {
     static ConfigInstance.Builder instance(String id) {
         return ConfigInstance.newBuilder().setId(id);
     }
-
 }

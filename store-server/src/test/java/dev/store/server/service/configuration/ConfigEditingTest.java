@@ -1,16 +1,15 @@
 package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigBrowseRequest;
@@ -29,6 +28,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSummary;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.SharesNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package dev.store.server.service.configuration;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
 import static dev.store.server.service.configuration.ConfigCalls.get;
-import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.ConfigCalls.text;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;

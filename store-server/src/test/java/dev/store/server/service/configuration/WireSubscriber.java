@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration;
 
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigChange;
 import dev.store.api.v1.ConfigEntry;
@@ -8,6 +7,7 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.Channel;

@@ -1,9 +1,9 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.testing.ConfigMessages.key;
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.yaml;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 

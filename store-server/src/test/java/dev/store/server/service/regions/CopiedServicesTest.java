@@ -1,8 +1,8 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.services;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -25,6 +25,7 @@ import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -234,7 +235,8 @@ class CopiedServicesTest extends TwoRegions {
 
     @Test
     void aServerWithoutTheServiceIsNamedAsAnOlderVersion() throws IOException {
-        io.grpc.Server older = io.grpc.netty.NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        io.grpc.Server older = io.grpc.netty.NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .build()
                 .start();
         try {

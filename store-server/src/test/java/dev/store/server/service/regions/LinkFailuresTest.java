@@ -1,9 +1,9 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.groups;
 import static dev.store.server.service.regions.Region.services;
 import static dev.store.server.service.regions.Region.yaml;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,40 +247,39 @@ class LinkFailuresTest {
             assertThat(eu.entry("shared/db").getSecret()).isTrue();
             assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
 
-assertSecretIsNotDroppedByAccident(us, eu);
-assertStatusHidesUnreadableServices(eu);
-}
-assertSecretIsEncrypted();
-}
+            assertSecretIsNotDroppedByAccident(us, eu);
+            assertStatusHidesUnreadableServices(eu);
+        }
+        assertSecretIsEncrypted();
+    }
 
-private static void assertSecretIsNotDroppedByAccident(Region us, Region eu) {
-            eu.detach(us, groups("shared"));
-            RegionImportRequest withoutSecrets =
-                    eu.importRequest(us, groups("shared")).setReplace(true).build();
-            assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(withoutSecrets)))
-                    .hasMessageContaining("--secrets");
+    private static void assertSecretIsNotDroppedByAccident(Region us, Region eu) {
+        eu.detach(us, groups("shared"));
+        RegionImportRequest withoutSecrets =
+                eu.importRequest(us, groups("shared")).setReplace(true).build();
+        assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions().import_(withoutSecrets)))
+                .hasMessageContaining("--secrets");
+    }
 
-}
+    private static void assertStatusHidesUnreadableServices(Region eu) {
+        eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
+        TestAccessControl access = Objects.requireNonNull(eu.access);
+        access.role(
+                        "monitor",
+                        read(AccessKind.ACCESS_KIND_CLUSTER, "").toBuilder()
+                                .clearNamespace()
+                                .clearNames()
+                                .build())
+                .token("monitor", "monitor");
+        assertThat(RegionsGrpc.newBlockingStub(access.as("monitor"))
+                        .status(RegionStatusRequest.getDefaultInstance())
+                        .getFailoversList())
+                .singleElement()
+                .asString()
+                .doesNotContain("pay", "private");
+    }
 
-private static void assertStatusHidesUnreadableServices(Region eu) {
-            eu.policy("pay", ServicePolicy.newBuilder().addFailover("service:private"));
-            eu.access
-                    .role(
-                            "monitor",
-                            read(AccessKind.ACCESS_KIND_CLUSTER, "").toBuilder()
-                                    .clearNamespace()
-                                    .clearNames()
-                                    .build())
-                    .token("monitor", "monitor");
-            assertThat(RegionsGrpc.newBlockingStub(eu.access.as("monitor"))
-                            .status(RegionStatusRequest.getDefaultInstance())
-                            .getFailoversList())
-                    .singleElement()
-                    .asString()
-                    .doesNotContain("pay", "private");
-}
-
-private void assertSecretIsEncrypted() throws IOException {
+    private void assertSecretIsEncrypted() throws IOException {
         try (Stream<Path> files = Files.walk(directory.resolve("eu"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("hunter2"))

@@ -5,7 +5,6 @@ import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.HostAndPort;
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.ConfigDeleteRequest;
@@ -42,7 +41,7 @@ import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.network.TcpProxy;
-import dev.store.server.service.configuration.ConfigCalls;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Channel;

@@ -1,7 +1,7 @@
 package dev.store.server.service.regions;
 
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.regions.Region.services;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,12 +16,14 @@ import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -64,13 +66,15 @@ class RegionFailoverTest extends TwoRegions {
             await("the failover", () -> pick(balancer).equals("10.2.0.1"));
             us.report("pay", "2", true);
             us.deregister("pay", "1");
-            await("the change in the target", () -> balancer.state().instances().stream()
+            await("the change in the target", () -> Objects.requireNonNull(balancer.state()).instances().stream()
                     .noneMatch(one -> one.address().equals("10.2.0.1")));
             assertThat(pick(balancer)).isEqualTo("10.2.0.2");
             assertThat(eu.addresses(eu.query("pay").setEvery(true))).containsExactly("10.1.0.1");
 
             eu.report("pay", "1", true);
-            await("the return", () -> balancer.state().instances().size() == 1);
+            await(
+                    "the return",
+                    () -> Objects.requireNonNull(balancer.state()).instances().size() == 1);
             assertThat(pick(balancer)).isEqualTo("10.1.0.1");
         }
     }
@@ -304,8 +308,8 @@ class RegionFailoverTest extends TwoRegions {
     }
 
     private Message dns(String name) throws IOException {
-        return new SimpleResolver(
-                        new InetSocketAddress("127.0.0.1", eu.cluster.node(0).dnsPort()))
+        return new SimpleResolver(new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), eu.cluster.node(0).dnsPort()))
                 .send(Message.newQuery(org.xbill.DNS.Record.newRecord(Name.fromString(name), Type.A, DClass.IN)));
     }
 

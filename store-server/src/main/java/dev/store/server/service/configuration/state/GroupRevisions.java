@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration.state;
 
-import dev.store.server.service.configuration.request.EntryName;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.server.service.configuration.request.EntryName;
 import java.util.Arrays;
 import java.util.List;
 

@@ -15,10 +15,13 @@ import dev.store.server.compat.xds.v3.Cluster;
 import dev.store.server.compat.xds.v3.ClusterLoadAssignment;
 import dev.store.server.compat.xds.v3.Listener;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
+import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.traffic.TrafficPolicies;
 import java.lang.reflect.Proxy;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -109,12 +112,28 @@ class TransportSocketBuilderTest {
                 ServiceDirectory.class,
                 Map.of("service", serviceState(mode, List.of(OLD), List.of(OLD)).service(), "local", local));
         TrafficPolicies policies = returning(TrafficPolicies.class, Map.of());
-        XdsResourceCache cache = new XdsResourceCache(called, policies, null, null, NO_CA);
+        XdsResourceCache cache = new XdsResourceCache(
+                called,
+                policies,
+                new HostAddresses(
+                        new HostResolver(
+                                host -> {
+                                    throw new UnknownHostException(host);
+                                },
+                                () -> 0),
+                        service -> {}),
+                new ServiceOutline(called, policies),
+                NO_CA);
 
-        VersionedResource listener =
-                cache.get(ResourceKind.LISTENER, name("server:default/shop/0.0.0.0:90"), CERTIFIED, null, true);
+        VersionedResource listener = cache.get(
+                ResourceKind.LISTENER,
+                name("server:default/shop/0.0.0.0:90"),
+                CERTIFIED,
+                CanaryCandidate.UNKNOWN,
+                true);
 
-        assertThat(listener.resource().getValue().toStringUtf8()).contains("DownstreamTlsContext");
+        assertThat(Objects.requireNonNull(listener).resource().getValue().toStringUtf8())
+                .contains("DownstreamTlsContext");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.store.server.service.configuration.format;
 
 import static dev.store.server.service.configuration.ConfigCalls.config;
-import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.service.configuration.ConfigCalls.publish;
+import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.ConfigMessages.release;
 import static dev.store.server.testing.ConfigMessages.typed;

@@ -1,10 +1,10 @@
 package dev.store.server.service.configuration.plan;
 
+import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
+import static dev.store.server.service.configuration.plan.PlanCalls.source;
 import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.ConfigMessages.typed;
-import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
-import static dev.store.server.service.configuration.plan.PlanCalls.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 

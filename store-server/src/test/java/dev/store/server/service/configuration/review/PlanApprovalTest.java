@@ -1,12 +1,11 @@
 package dev.store.server.service.configuration.review;
 
-import static dev.store.server.testing.ConfigMessages.key;
-import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.service.configuration.plan.PlanCalls.pruning;
 import static dev.store.server.service.configuration.plan.PlanCalls.source;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
@@ -19,9 +18,9 @@ import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewSubmitResponse;
-import dev.store.server.service.configuration.ConfigCalls;
 import dev.store.server.service.configuration.plan.PlanCalls;
 import dev.store.server.service.configuration.plan.PlanCalls.Planned;
+import dev.store.server.testing.ConfigMessages;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
