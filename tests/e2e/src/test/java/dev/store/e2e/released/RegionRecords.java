@@ -31,7 +31,7 @@ final class RegionRecords {
     static void record(Release release, InProcessCommand store, Path scratch) throws IOException {
         try (Cluster us = Cluster.start(1, Map.of("cluster.region", "us"))) {
             InProcessCommand source = Release.inProcess(scratch, us.leader());
-            source.succeed("service register pay 10.2.0.1:80 --node us-1 --persistent" + IN);
+            source.succeed("service register pay 10.2.0.1:80 --node us-1" + IN);
             source.succeed("config publish shared/pay.yaml 'limit: 1'" + IN);
             store.succeed("region add us " + us.leader().clientEndpoint() + " --plaintext");
             store.succeed("region import us --service 'pay*' --group shared" + IN);
