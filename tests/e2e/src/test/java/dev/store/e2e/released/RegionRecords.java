@@ -2,14 +2,19 @@ package dev.store.e2e.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * A backward-compatibility fixture with the records of feature level 14: a link, an import with a copied service and group, a failover, a
@@ -48,6 +53,30 @@ final class RegionRecords {
                 .toLowerCase(Locale.ROOT)
                 .contains("fresh"));
         Files.writeString(file(release), "us\n");
+    }
+
+    /**
+     * Returns how a recorded output changes after a start. A new leader rewrites one record for each of the two copies, so the
+     * cluster's revision is two higher.
+     */
+    static UnaryOperator<JsonElement> afterStart(Release release, InProcessCommand store, Cluster cluster) {
+        if (!Files.exists(file(release))) {
+            return UnaryOperator.identity();
+        }
+        Await.until(Await.TIMEOUT, "both copies to try their source", () -> !store.run("region status -o json")
+                .output()
+                .contains("\"error\":\"\""));
+        long now = cluster.revision();
+        JsonPrimitive recorded = new JsonPrimitive(now - 2);
+        return output -> {
+            JsonElement shifted = output.deepCopy();
+            for (String field : List.of("revision", "header_revision")) {
+                if (shifted instanceof JsonObject object && recorded.equals(object.get(field))) {
+                    object.addProperty(field, now);
+                }
+            }
+            return shifted;
+        };
     }
 
     /** Checks the records, if the release has them. The source no longer exists. */

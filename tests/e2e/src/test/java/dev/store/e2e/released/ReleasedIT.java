@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -55,7 +56,12 @@ class ReleasedIT {
             cluster.awaitReady(Await.TIMEOUT);
             InProcessCommand store = Release.inProcess(directory, node);
 
-            requireResponses(release, node, "reads.txt", JsonCompatibility::missingContent);
+            UnaryOperator<JsonElement> expected = RegionRecords.afterStart(release, store, cluster);
+            requireResponses(
+                    release,
+                    node,
+                    "reads.txt",
+                    (before, now) -> JsonCompatibility.missingContent(expected.apply(before), now));
             requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
             new ZooKeeperRecords(release, node).check(false);
