@@ -235,6 +235,14 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         Requests.between("namespaces", request.getNamespacesCount(), 0, RegionLimits.IMPORTS);
         Map<ImportId, RegionView.Stored<RegionImportRecord>> all =
                 Maps.toMap(of(link.getRegion()), context.regions()::imported);
+        for (String namespace : request.getNamespacesList()) {
+            if (!all.containsKey(new ImportId(namespace, link.getRegion()))) {
+                throw new StoreException(
+                        ErrorCode.REGION_NOT_FOUND,
+                        "a named namespace imports nothing from region " + link.getRegion()
+                                + "; see \"store region status\"");
+            }
+        }
         all.forEach((id, settings) -> {
             if (request.getNamespacesCount() == 0 || request.getNamespacesList().contains(id.namespace())) {
                 requireClearance(

@@ -106,6 +106,11 @@ class LinkFailuresTest {
             SetLinkResponse plan =
                     eu.regions().setLink(Region.link("us").setDryRun(true).build());
             assertThat(plan.getDifferences().getDeletedList()).containsExactly("default: shared/a");
+            refused(ErrorCode.REGION_NOT_FOUND, () -> eu.regions()
+                    .setLink(Region.link("us")
+                            .setAccept(true)
+                            .addNamespaces("typo")
+                            .build()));
             assertCopyIsWhole(us, eu);
 
             eu.regions()
