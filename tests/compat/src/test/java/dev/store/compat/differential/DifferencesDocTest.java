@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the list of differences against the docs and the tests. {@code -Ddocs.write=true} rewrites the tables in the docs. */
 class DifferencesDocTest {
-    private static final Path DOCS = Path.of("../../docs/compatibility");
+    private static final Path DOCS = Path.of("../../docs/reference");
     private static final Path TESTS = Path.of("src/test/java/dev/store/compat/differential");
     private static final String END = "<!-- end of differences -->";
     private static final Map<String, String> REAL_SERVERS = Map.of(
