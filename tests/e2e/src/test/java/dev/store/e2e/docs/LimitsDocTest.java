@@ -9,6 +9,7 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +34,7 @@ class LimitsDocTest {
         for (Field constant : constants) {
             List<String> row = rows.getOrDefault(constant.getName(), List.of());
             assertThat(row).as(constant.getName()).hasSize(3);
-            assertThat(row.get(0)).as(constant.getName()).isEqualTo(text(constant.get(null)));
+            assertThat(row.get(0)).as(constant.getName()).isEqualTo(text(constant));
             assertThat(row.get(2)).as(constant.getName()).isNotBlank();
         }
     }
@@ -50,10 +51,26 @@ class LimitsDocTest {
         });
     }
 
-    private static String text(Object value) {
-        if (!(value instanceof Duration duration)) {
-            return String.valueOf(value);
+    private static String text(Field constant) throws IllegalAccessException {
+        if (constant.get(null) instanceof Duration duration) {
+            return text(duration);
         }
+        long value = constant.getLong(null);
+        return constant.getName().contains("BYTES") ? size(value) : number(value);
+    }
+
+    /** Returns the size in the largest unit that expresses it exactly. */
+    private static String size(long bytes) {
+        List<String> units = List.of("bytes", "KiB", "MiB", "GiB");
+        int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.size() - 1);
+        return number(bytes >> (10 * unit)) + " " + units.get(unit);
+    }
+
+    private static String number(long value) {
+        return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    private static String text(Duration duration) {
         if (duration.toMillis() % 1_000 != 0) {
             return duration.toMillis() + " ms";
         }
