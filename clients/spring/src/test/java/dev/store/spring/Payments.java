@@ -54,7 +54,7 @@ class Payments {
     @ConfigurationProperties("limits")
     record FixedLimits(int max) {}
 
-    /** The way to keep a record current that docs/compatibility/spring.md recommends. */
+    /** The way to keep a record current that docs/reference/spring.md recommends. */
     @Bean
     @RefreshScope
     Supplier<FixedLimits> currentLimits(Environment environment) {

@@ -27,10 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The Java examples of docs/guides/java-client.md. Each Java block there must be an excerpt of this
- * file.
- */
+/** The examples of the Java client's guide and reference, whose Java blocks must be excerpts of this file. */
 final class JavaClientExamples {
     private JavaClientExamples() {}
 

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The Java examples of docs/guides/services.md. Each Java block there must be an excerpt of this file. */
+/** The manual's Java examples of service discovery, which must be excerpts of this file. */
 final class ServiceExamples {
     private ServiceExamples() {}
 
