@@ -2,11 +2,14 @@ package dev.store.e2e.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.harness.S3Server;
 import dev.store.harness.StoreCommand;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,10 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Follows docs/operations/install.md with the tarball, outside the checkout and as an ordinary user. The servers are directories, at
  * 127.0.0.11 to 127.0.0.13. Only what needs root or a network is replaced: useradd, systemctl, scp and the user "store".
+ * The bucket is on a local S3 server.
  */
 @Timeout(1_200)
 class InstallIT {
     private static final int PERMISSION_DENIED = 7;
+    private static final String S3_ENDPOINT = "https://s3.example.com";
 
     /** Copies files to the home directory of the machine that the last argument names, as in root@127.0.0.11: */
     private static final String SCP =
@@ -30,6 +35,9 @@ class InstallIT {
     @TempDir
     Path directory;
 
+    @AutoClose
+    private S3Server s3;
+
     private record Server(int number, Machine machine, FakeSystemd systemd) {}
 
     @AfterEach
@@ -41,6 +49,7 @@ class InstallIT {
     void thePageLeadsToThreeSecuredServersWithMonitoringAndBackups() throws Exception {
         Machine workstation = machine("workstation");
         InstallPage.copyPackagesTo(workstation);
+        startBucket(workstation);
         for (int number = 1; number <= 3; number++) {
             Machine machine = machine("127.0.0.1" + number);
             servers.add(new Server(number, machine, new FakeSystemd(machine)));
@@ -48,12 +57,16 @@ class InstallIT {
         Machine.handOver(directory);
         for (Server server : servers) {
             server.machine().run(InstallPage.QUICK_START);
+            server.machine().run("PATH=" + server.machine().path("/usr/local/bin") + ":$PATH");
         }
         assertThat(workstation.run("export no_proxy='*'; id -u").strip()).isNotEqualTo("0");
 
         String printed = followThePage(workstation);
 
         assertThat(printed).containsPattern("(?m)^store_raft_has_leader 1");
+        Machine first = servers.get(0).machine();
+        assertThat(first.run(first.localize("store backup list --config /etc/store/store.yaml")))
+                .contains("production/");
         assertThat(workstation.run("promtool check config prometheus/prometheus.yml"))
                 .contains("rules found");
         assertThat(workstation.run("store status -o json").split("\"mode\":\"require\"", -1))
@@ -72,6 +85,17 @@ class InstallIT {
         // Only the members that handled an administrative request have written to the audit log.
         assertThat(servers).anySatisfy(server -> assertThat(server.machine().path("/var/log/store/audit.log"))
                 .isNotEmptyFile());
+    }
+
+    /** Starts the S3 server, and writes the file with its access key, as the reader does. */
+    private void startBucket(Machine workstation) throws Exception {
+        assertThat(InstallPage.blocks())
+                .as("the page names the endpoint that the test replaces; without it, the nodes would call Amazon")
+                .anyMatch(block -> block.lines().contains("  s3-endpoint: " + S3_ENDPOINT));
+        s3 = new S3Server(directory.resolve("s3"));
+        Files.copy(
+                Path.of(s3.settings().get("backup.s3-credentials-file")),
+                workstation.home().resolve("store-admin/s3-credentials"));
     }
 
     /** Returns what the commands on the workstation have printed. */
@@ -96,7 +120,8 @@ class InstallIT {
                 .replace("name=n1 address=10.0.0.1", "name=n" + server.number() + " address=10.0.0." + server.number())
                 .replaceAll("(?m)^useradd .*$", ":")
                 .replace("-o store", "-o $(id -u)")
-                .replace("-g store", "-g $(id -g)");
+                .replace("-g store", "-g $(id -g)")
+                .replace(S3_ENDPOINT, s3.settings().get("backup.s3-endpoint"));
         for (String part : onLoopback(script).split("(?m)(?=^systemctl )|(?<=^systemctl .{1,80}\n)", -1)) {
             if (part.startsWith("systemctl ")) {
                 server.systemd().execute(part.strip());

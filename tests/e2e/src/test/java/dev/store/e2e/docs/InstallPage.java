@@ -10,10 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Reads the code blocks of docs/operations/install.md. The comment above a block names the test that runs it, and
- * where.
+ * Reads the code blocks of docs/operations/install.md, and of the pages that add the daily snapshots and the removal.
+ * The comment above a block names the test that runs it, and where.
  */
 final class InstallPage {
     static final String BUILD = "GitInstallIT runs it on the workstation";
@@ -30,7 +31,9 @@ final class InstallPage {
     private InstallPage() {}
 
     static List<Snippet> blocks() {
-        return Snippet.of("docs/operations/install.md");
+        return Stream.of("docs/operations/install.md", "docs/reference/packages.md", "docs/operations/packages.md")
+                .flatMap(page -> Snippet.of(page).stream())
+                .toList();
     }
 
     static String marker(Snippet block) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Provokes the start-up errors of docs/operations/troubleshooting.md as an ordinary user. Such a user cannot give a file away, so mode 000
+ * Provokes the start-up errors of docs/reference/diagnostics.md as an ordinary user. Such a user cannot give a file away, so mode 000
  * stands in for a file of another user; the kernel denies access to both alike.
  */
 @Timeout(1_200)
