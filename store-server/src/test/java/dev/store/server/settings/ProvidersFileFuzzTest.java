@@ -42,8 +42,10 @@ class ProvidersFileFuzzTest {
 
     @Test
     void theExamplesOfTheManualAreValid() throws IOException {
+        String pages = Files.readString(Path.of("../docs/reference/identity-providers.md"))
+                + Files.readString(Path.of("../docs/operations/authentication.md"));
         List<String> names = Pattern.compile("```yaml\n(providers:.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/operations/authentication.md")))
+                .matcher(pages)
                 .results()
                 .map(block -> ProvidersFile.parse(block.group(1)).get(0).name())
                 .toList();
