@@ -13,7 +13,9 @@ matches too, because only the Prometheus Operator always adds it. Takes (list $ 
 {{- range $groups -}}
   {{- range .rules -}}
     {{- $unscoped := regexReplaceAll `\{job="[a-z-]+"\}` .expr "" -}}
-    {{- $_ := set . "expr" (regexReplaceAll `\b(up|store_\w+)\b` $unscoped (printf "${1}{%s}" $scope) | replace "}{" ",") -}}
+    {{- $scoped := regexReplaceAll `\b(up|store_\w+)\b` $unscoped (printf "${1}{%s}" $scope) -}}
+    {{- /* store_namespace is a label, not a metric. */ -}}
+    {{- $_ := set . "expr" ($scoped | replace (printf "store_namespace{%s}" $scope) "store_namespace" | replace "}{" ",") -}}
     {{- $_ := set .labels "namespace" $namespace -}}
   {{- end -}}
 {{- end -}}
