@@ -107,7 +107,8 @@ public final class BlockingClient implements AutoCloseable {
         long slowestRefusal = 0;
         for (int tried = 0; ; tried++) {
             int inRound = tried % endpoints.size();
-            long left = deadline.leftMillis();
+            long leftOfCall = deadline.leftMillis();
+            long left = failures.beginAttempt(leftOfCall);
             if (!failures.hasTimeFor(left, slowestRefusal)) {
                 throw failures.summary();
             }
@@ -122,7 +123,7 @@ public final class BlockingClient implements AutoCloseable {
                     continue;
                 }
                 if (e.code() != ErrorCode.UNREACHABLE) {
-                    slowestRefusal = Math.max(slowestRefusal, left - deadline.leftMillis());
+                    slowestRefusal = Math.max(slowestRefusal, leftOfCall - deadline.leftMillis());
                 }
                 if (!failures.recordAndMayRetry(e)) {
                     throw failures.terminalError(e);

@@ -1,5 +1,6 @@
 package dev.store.cli.call;
 
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.util.LinkedHashSet;
@@ -23,6 +24,9 @@ final class FailedAttempts {
     private @Nullable StoreException lastFromReachableMember;
 
     private @Nullable StoreException unknown;
+
+    /** The time that was left when the first attempt with an unknown outcome began, or else when the newest attempt began. */
+    private long leftAtAttemptMillis;
 
     FailedAttempts(Method.Effect effect, int members, long timeoutMillis) {
         this.effect = effect;
@@ -48,6 +52,18 @@ final class FailedAttempts {
             recorded++;
         }
         return e.code().retryable() && !(mayHaveApplied && effect == Method.Effect.WRITE);
+    }
+
+    /**
+     * Returns how much of the call's remaining time the next attempt may use. The cluster deduplicates a write only for a limited
+     * time, so the retries of one that may have been applied end well before that, however long the timeout is.
+     */
+    long beginAttempt(long leftMillis) {
+        if (unknown == null) {
+            leftAtAttemptMillis = leftMillis;
+            return leftMillis;
+        }
+        return Math.min(leftMillis, Limits.OPERATION_MEMORY.toMillis() / 2 - (leftAtAttemptMillis - leftMillis));
     }
 
     /**

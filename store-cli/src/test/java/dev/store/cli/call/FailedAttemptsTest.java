@@ -35,4 +35,19 @@ class FailedAttemptsTest {
         assertThat(reportedAfter(Method.Effect.WRITE, ErrorCode.NO_LEADER, ErrorCode.DEADLINE_EXCEEDED))
                 .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     }
+
+    @Test
+    void aWriteIsNotRetriedAfterTheClusterMayHaveForgottenIt() {
+        long hour = 3_600_000;
+        FailedAttempts attempts = new FailedAttempts(Method.Effect.IDEMPOTENT_WRITE, 3, 2 * hour);
+        assertThat(attempts.beginAttempt(2 * hour)).isEqualTo(2 * hour);
+        attempts.recordAndMayRetry(new StoreException(ErrorCode.UNREACHABLE, "refused"));
+        assertThat(attempts.beginAttempt(hour)).isEqualTo(hour);
+        attempts.recordAndMayRetry(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "reset"));
+
+        assertThat(attempts.beginAttempt(hour - 60_000)).isEqualTo(240_000);
+        assertThat(attempts.hasTimeFor(attempts.beginAttempt(hour - 300_000), 0))
+                .isFalse();
+        assertThat(attempts.summary().code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
 }
