@@ -1,45 +1,6 @@
 package dev.store.cli;
 
-import dev.store.cli.access.AccessCommands;
-import dev.store.cli.access.LoginCommand;
-import dev.store.cli.access.LogoutCommand;
-import dev.store.cli.access.PasswdCommand;
-import dev.store.cli.access.RoleCommands;
-import dev.store.cli.access.TokenCommands;
-import dev.store.cli.access.UserCommands;
-import dev.store.cli.access.WhoAmI;
-import dev.store.cli.certificates.CertCommands;
-import dev.store.cli.cluster.ClusterCommands;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.ServerCommand;
-import dev.store.cli.configuration.ConfigCommands;
-import dev.store.cli.contexts.ContextCommands;
-import dev.store.cli.demo.DemoCommand;
-import dev.store.cli.keys.CompactCommand;
-import dev.store.cli.keys.DelCommand;
-import dev.store.cli.keys.GetCommand;
-import dev.store.cli.keys.PutCommand;
-import dev.store.cli.keys.RangeCommand;
-import dev.store.cli.keys.WatchCommand;
-import dev.store.cli.leases.LeaseCommands;
-import dev.store.cli.locks.ElectCommand;
-import dev.store.cli.locks.LockCommand;
-import dev.store.cli.locks.SemaphoreCommand;
-import dev.store.cli.members.DoctorCommand;
-import dev.store.cli.members.MemberCommands;
-import dev.store.cli.members.StatusCommand;
-import dev.store.cli.migration.MigrateCommands;
-import dev.store.cli.namespaces.NamespaceCommands;
-import dev.store.cli.programs.ExecCommand;
-import dev.store.cli.programs.RenderCommand;
-import dev.store.cli.regions.RegionCommands;
-import dev.store.cli.services.ServiceCommands;
-import dev.store.cli.snapshots.BackupCommands;
-import dev.store.cli.snapshots.SnapshotCommands;
-import dev.store.cli.traffic.GatewayCommands;
-import dev.store.cli.traffic.TrafficCommands;
-import dev.store.cli.txn.TxnCommand;
-import dev.store.cli.xds.XdsCommands;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -99,48 +60,9 @@ final class CommandTree {
 
     private static Map<String, Function<Context, Object>> topLevelCommands() {
         Map<String, Function<Context, Object>> all = new LinkedHashMap<>();
-        all.put("get", GetCommand::new);
-        all.put("put", PutCommand::new);
-        all.put("del", DelCommand::new);
-        all.put("range", RangeCommand::new);
-        all.put("watch", WatchCommand::new);
-        all.put("txn", TxnCommand::new);
-        all.put("lease", LeaseCommands::tree);
-        all.put("service", ServiceCommands::tree);
-        all.put("config", ConfigCommands::tree);
-        all.put("render", RenderCommand::new);
-        all.put("exec", ExecCommand::new);
-        all.put("traffic", TrafficCommands::tree);
-        all.put("gateway", GatewayCommands::tree);
-        all.put("lock", LockCommand::tree);
-        all.put("semaphore", SemaphoreCommand::new);
-        all.put("elect", ElectCommand::new);
-        all.put("xds", XdsCommands::tree);
-        all.put("compact", CompactCommand::new);
-        all.put("member", MemberCommands::tree);
-        all.put("status", StatusCommand::new);
-        all.put("doctor", DoctorCommand::new);
-        all.put("region", RegionCommands::tree);
-        all.put("snapshot", SnapshotCommands::tree);
-        all.put("backup", BackupCommands::tree);
-        all.put("migrate", MigrateCommands::tree);
-        all.put("login", LoginCommand::new);
-        all.put("passwd", PasswdCommand::new);
-        all.put("logout", LogoutCommand::new);
-        all.put("whoami", WhoAmI::new);
-        all.put("access", AccessCommands::tree);
-        all.put("user", UserCommands::tree);
-        all.put("role", RoleCommands::tree);
-        all.put("token", TokenCommands::tree);
-        all.put("context", ContextCommands::tree);
-        all.put("cert", CertCommands::tree);
-        all.put("namespace", NamespaceCommands::tree);
-        all.put("server", ServerCommand::new);
-        all.put("cluster", ClusterCommands::tree);
-        all.put("kubernetes", KubernetesCommands::tree);
-        all.put("demo", DemoCommand::tree);
-        all.put("version", VersionCommand::new);
-        all.put("completion", CompletionCommand::new);
+        for (TopLevelCommands.Entry entry : TopLevelCommands.all()) {
+            all.put(entry.name(), entry.factory());
+        }
         return all;
     }
 
@@ -167,6 +89,8 @@ final class CommandTree {
             sections.put(SHARED_SECTION, help -> options(help, true));
             command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         }
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, TopLevelCommands::render);
         List<String> keys = new ArrayList<>(root.getHelpSectionKeys());
         keys.add(keys.indexOf(UsageMessageSpec.SECTION_KEY_OPTION_LIST) + 1, SHARED_SECTION);
         root.setHelpSectionKeys(keys);

@@ -84,6 +84,22 @@ class CommandTreeTest {
     }
 
     @Test
+    void helpGroupsAllCommandsByTask() {
+        String help = new CommandRun().run("--help").out();
+
+        assertThat(help)
+                .containsSubsequence(
+                        "Keys:", "  get ", "  del, delete ", "Configuration:", "  config ", "Security:", "  login ");
+        assertThat(CommandTree.build(new CommandRun().context())
+                        .getSubcommands()
+                        .values())
+                .allSatisfy(command -> assertThat(help).containsPattern("(?m)^  " + command.getCommandName() + "[ ,]"));
+        assertThat(new CommandRun().run("lease", "--help").out())
+                .contains("Commands:")
+                .doesNotContain("Keys:");
+    }
+
+    @Test
     void helpListsSharedOptionsSeparately() {
         assertThat(new CommandRun().run("get", "--help").out())
                 .containsSubsequence("Options:", "--prefix", "Connection and output:", "--endpoints", "Examples:");
