@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
                 "Links two clusters through a delaying proxy, and measures changes, the first copy, the link's traffic,"
                         + " local writes and failover. The exit code is 1 if a target is missed.")
 final class RegionsCommand implements Callable<Integer> {
-    private static final int WRITE_ROUNDS = 3;
+    private static final int WRITE_ROUNDS = 6;
     private static final int FAILOVERS = 15;
 
     @Option(names = "--nodes", description = "Number of nodes in each cluster.")

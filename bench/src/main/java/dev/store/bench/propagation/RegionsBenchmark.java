@@ -33,6 +33,7 @@ public final class RegionsBenchmark implements AutoCloseable {
     /** The name of the source region. */
     public static final String SOURCE = "us";
 
+    private static final int WARM_UP_INTERVALS = 4;
     private static final String PROBE = "probe";
     private static final String ENTRY = PROBE + "/entry";
     private static final RegionSelection PROBES = RegionSelection.newBuilder()
@@ -135,6 +136,9 @@ public final class RegionsBenchmark implements AutoCloseable {
     public Map<String, PropagationDelay> localWrites(int rounds, Duration interval) {
         Map<String, List<Double>> millis = new TreeMap<>();
         List<String> states = List.of("live", "dead", "no");
+        // Writes are up to twice as slow until the nodes have compiled their code, which would count against the first
+        // states.
+        write("warm-up", interval.multipliedBy(WARM_UP_INTERVALS), new TreeMap<>());
         for (int round = 0; round < rounds; round++) {
             for (int i = 0; i < states.size(); i++) {
                 // The nodes get faster with time, so each round starts with another state.
