@@ -399,13 +399,17 @@ class RemoveLinkRequest(google.protobuf.message.Message):
     DESCRIPTOR: google.protobuf.descriptor.Descriptor
 
     REGION_FIELD_NUMBER: builtins.int
+    DRY_RUN_FIELD_NUMBER: builtins.int
     region: builtins.str
+    dry_run: builtins.bool
+    """Only checks that the link can be removed."""
     def __init__(
         self,
         *,
         region: builtins.str = ...,
+        dry_run: builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["region", b"region"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["dry_run", b"dry_run", "region", b"region"]) -> None: ...
 
 global___RemoveLinkRequest = RemoveLinkRequest
 

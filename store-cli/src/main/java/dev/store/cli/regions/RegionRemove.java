@@ -35,6 +35,10 @@ final class RegionRemove extends LinkCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        RemoveLinkRequest request =
+                RemoveLinkRequest.newBuilder().setRegion(region).build();
+        var unused = client.unary(
+                RegionMethods.removeLink(), request.toBuilder().setDryRun(true).build());
         List<FailoverStatus> users = RegionStatus.query(client).getFailoversList().stream()
                 .filter(service -> service.getTargetsList().contains(region))
                 .toList();
@@ -49,8 +53,7 @@ final class RegionRemove extends LinkCommand {
             }
             ProtectionPrompt.confirmPlan(this, yes, "this cluster");
         }
-        RemoveLinkRequest request =
-                RemoveLinkRequest.newBuilder().setRegion(region).build();
+
         return printConfirmation(
                 "removed", client.unary(RegionMethods.removeLink(), request).getHeader());
     }

@@ -1,5 +1,8 @@
 package dev.store.cli.regions;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionPauseResponse;
 import dev.store.cli.call.BlockingClient;
@@ -43,12 +46,18 @@ final class RegionResume extends LinkCommand {
         copy.requireUnused();
         copy.waitMillis();
         RegionPauseResponse response = RegionPause.send(this, client, false);
-        copy.await(
-                this,
-                client,
-                one -> !cluster.hasNamespaceOption() || one.getNamespace().equals(namedNamespace())
-                        ? RegionText.parts(one)
-                        : List.of());
+        if (RegionStatus.query(client).getImportsList().stream().noneMatch(this::isSelected)) {
+            throw new StoreException(
+                    ErrorCode.REGION_NOT_FOUND,
+                    (cluster.hasNamespaceOption() ? "namespace " + namedNamespace() : "this cluster")
+                            + " imports nothing from " + region + ", so nothing was resumed");
+        }
+        copy.await(this, client, one -> isSelected(one) ? RegionText.parts(one) : List.of());
         return printConfirmation("resumed", response.getHeader());
+    }
+
+    private boolean isSelected(RegionImport one) {
+        return one.getRegion().equals(region)
+                && (!cluster.hasNamespaceOption() || one.getNamespace().equals(namedNamespace()));
     }
 }

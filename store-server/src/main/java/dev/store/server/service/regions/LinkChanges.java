@@ -34,6 +34,12 @@ record LinkChanges(RegionContext context, SourceClients sources, ImportChanges i
         String region = RegionNames.region("region", request.getLink().getRegion());
         Requests.between(
                 "length of server_name", request.getLink().getServerName().length(), 0, MAX_NAME_CHARACTERS);
+        if (!request.getAccept()
+                && !request.getDryRun()
+                && (request.getNamespacesCount() > 0
+                        || !request.getOverrideReason().isEmpty())) {
+            throw Requests.invalid("namespaces or override_reason: given alone (expected: with accept)");
+        }
         imports.begin();
         RegionView.Stored<RegionLink> before = context.regions().links().get(region);
         RegionLink link = request.getLink().getEndpointsCount() == 0 ? imports.link(region) : request.getLink();
@@ -99,7 +105,7 @@ record LinkChanges(RegionContext context, SourceClients sources, ImportChanges i
     /** The imports go first, so that a removal that stops halfway can be repeated. */
     RemoveLinkResponse remove(Caller caller, RemoveLinkRequest request) {
         String region = RegionNames.region("region", request.getRegion());
-        imports.begin();
+        long checked = imports.begin();
         List<ImportId> affected = imports.of(region);
         if (affected.isEmpty()) {
             imports.link(region);
@@ -112,6 +118,11 @@ record LinkChanges(RegionContext context, SourceClients sources, ImportChanges i
                         + ", which would become writable; run \"store region detach " + region + " -n " + id.namespace()
                         + "\" first");
             }
+        }
+        if (request.getDryRun()) {
+            return RemoveLinkResponse.newBuilder()
+                    .setHeader(context.server().headers().at(checked))
+                    .build();
         }
         affected.forEach(id ->
                 imports.write(caller, id, context.regions().imported(id), RegionImportRecord.getDefaultInstance()));

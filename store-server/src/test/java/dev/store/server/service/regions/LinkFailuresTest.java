@@ -111,6 +111,8 @@ class LinkFailuresTest {
                             .setAccept(true)
                             .addNamespaces("typo")
                             .build()));
+            refused(ErrorCode.INVALID_ARGUMENT, () -> eu.regions()
+                    .setLink(Region.link("us").addNamespaces("default").build()));
             assertCopyIsWhole(us, eu);
 
             eu.regions()
@@ -189,7 +191,17 @@ class LinkFailuresTest {
 
             refused(ErrorCode.LINK_FAILED, () -> eu.regions()
                     .removeLink(RemoveLinkRequest.newBuilder().setRegion("us").build()));
+            RemoveLinkRequest dryRun = RemoveLinkRequest.newBuilder()
+                    .setRegion("us")
+                    .setDryRun(true)
+                    .build();
+            refused(ErrorCode.LINK_FAILED, () -> eu.regions().removeLink(dryRun));
             eu.detach(us, groups("shared"));
+            eu.regions().removeLink(dryRun);
+            assertThat(eu.regions()
+                            .status(RegionStatusRequest.getDefaultInstance())
+                            .getImportsList())
+                    .hasSize(1);
             eu.regions()
                     .removeLink(RemoveLinkRequest.newBuilder().setRegion("us").build());
             await("the removal of the copy", () -> catchThrowable(() -> eu.copied(us, "pay")) != null);

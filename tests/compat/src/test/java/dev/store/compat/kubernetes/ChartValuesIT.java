@@ -109,7 +109,8 @@ class ChartValuesIT {
         assertThat(rendered).contains("targetLabel: job, replacement: shop-store");
         assertThat(rules)
                 .contains("StoreNoLeader", "StoreSyncNoLeader")
-                .doesNotContainPattern("store_(?!namespace\\b)\\w++(?!\\{job=\"shop-store(-sync)?\",namespace=~\"prod\\|\")");
+                .doesNotContainPattern(
+                        "store_(?!namespace\\b)\\w++(?!\\{job=\"shop-store(-sync)?\",namespace=~\"prod\\|\")");
         assertThat(Shell.run(
                         "promtool",
                         "check",

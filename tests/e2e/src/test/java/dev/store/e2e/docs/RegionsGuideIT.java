@@ -256,6 +256,8 @@ class RegionsGuideIT {
             runAsCommented(eu, "store service resolve pay -n shop # 127.0.0.1:2");
             block("store service policy pay-basic").forEach(command -> run(eu, command));
             block("store region resume").forEach(command -> run(eu, command));
+            assertRefused(eu, "store region resume us -n typo", "namespace typo imports nothing from us");
+            assertRefused(eu, "store region remove us --dry-run", "store region detach us -n shop");
             run(eu, "store region detach us -n shop --yes");
             run(eu, "echo 'limit: 1' | store config publish shared/pay.yaml - -n shop");
         }
