@@ -70,7 +70,7 @@ serviceAccountTokens:
   # For example: [{subject: "system:serviceaccount:shop:web", roles: [reader]}]
   rules: []
 
-# Further identity providers, as in docs/operations/authentication.md. One with a client-id offers single sign-on;
+# Further identity providers, as in docs/reference/identity-providers.md. One with a client-id offers single sign-on;
 # mount its client-secret-file with extraVolumes and extraVolumeMounts.
 identityProviders: []
 

@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
 /** The {@code store snapshot} command group: back up the cluster to a file, or restore a backup. */
 @Command(
         name = "snapshot",
-        header = "Back up the cluster to a file, or restore a backup.",
+        header = "Save the cluster's state to a file, or restore such a file.",
+        description = "For regular backups, use the continuous backup; see store backup --help.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",

@@ -18,7 +18,7 @@ public record SecretsSettings(Optional<Path> keyFile) {
             "key-file",
             SettingType.optional(SettingType.FILE),
             "",
-            "File with the master keys of secret entries, outside node.data-dir. Use the same keys on all members."
+            "File with the master keys of secret entries, outside node.data. Use the same keys on all members."
                     + " It is reloaded when it changes. Default: none.");
 
     SecretsSettings(SettingValues values) {

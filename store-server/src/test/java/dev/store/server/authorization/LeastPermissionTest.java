@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * Tests that programs with exactly the permissions in docs/operations/security.md can do their whole job on every
+ * Tests that programs with exactly the permissions in docs/reference/access-control.md can do their whole job on every
  * member. They continue after each member has restarted, without registering again, and no member counts a denial.
  */
 @Timeout(300)

@@ -64,7 +64,7 @@ class RestoreCommandTest {
         }
     }
 
-    /** Follows docs/operations/backup.md with the settings file of docs/reference/settings.md. */
+    /** Follows docs/reference/snapshots.md with the settings file of docs/reference/settings.md. */
     @Test
     void aClusterWithoutWritesIsRestoredOntoANewVolumeWithTheDocumentedSettings() throws IOException {
         Path file = directory.resolve("backup.store");

@@ -2,7 +2,7 @@ package dev.store.server.process.runtime;
 
 import dev.store.raft.ReplicaException;
 
-/** The exit codes of the server process. docs/operations/troubleshooting.md says what to do about each. */
+/** The exit codes of the server process. docs/reference/diagnostics.md says what to do about each. */
 public enum ExitCode {
     /** The node was stopped on request, or the command only printed something. */
     OK(0, "stopped on request"),

@@ -9,7 +9,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The audit line of one call. docs/operations/audit.md describes its fields, whose names must stay compatible with
+ * The audit line of one call. docs/reference/audit-log.md describes its fields, whose names must stay compatible with
  * released versions.
  */
 record AuditLine(

@@ -1,6 +1,6 @@
 /**
  * Service discovery: instances and their health, stored as records and served from an in-memory view. See
- * docs/guides/services.md for the guarantees.
+ * docs/reference/services.md for the guarantees.
  */
 @NullMarked
 package dev.store.server.service.discovery;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests tenant isolation. With the minimal permissions that docs/compatibility/consul.md lists, a caller can do its
+ * Tests tenant isolation. With the minimal permissions that docs/reference/consul.md lists, a caller can do its
  * whole job on every member, and cannot affect another team.
  */
 @Timeout(120)
