@@ -54,6 +54,11 @@ public interface Replica extends AutoCloseable {
         return false;
     }
 
+    /** This member's contact with the leader. Cheaper than {@link #info()}. */
+    default LeaderContact leaderContact() {
+        return LeaderContact.CURRENT;
+    }
+
     /** The current Raft term, for response headers. Cheaper than {@link #info()}. */
     long term();
 

@@ -7,6 +7,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.BackupSource;
 import dev.store.raft.HeapScale;
+import dev.store.raft.LeaderContact;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaHealth;
@@ -90,6 +91,11 @@ public final class RatisReplica implements Replica {
     @Override
     public boolean isLeftBehind() {
         return core.progress().isLeftBehind();
+    }
+
+    @Override
+    public LeaderContact leaderContact() {
+        return core.progress().leaderContact();
     }
 
     @Override

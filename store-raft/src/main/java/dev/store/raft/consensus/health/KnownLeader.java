@@ -2,9 +2,13 @@ package dev.store.raft.consensus.health;
 
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.membership.OwnMembership;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +26,9 @@ final class KnownLeader {
     /** The result of the last check. It keeps {@link #id} cheap while there is contact. */
     private volatile boolean lost;
 
+    /** The last contact that was seen. Ratis discards its own record when the member starts an election. */
+    private volatile long contactNanos = System.nanoTime();
+
     KnownLeader(Supplier<RaftServer.Division> division) {
         this.division = division;
     }
@@ -32,8 +39,24 @@ final class KnownLeader {
         return lost && isOverdue() ? null : division.get().getInfo().getLeaderId();
     }
 
+    /** The time since this member last heard from a leader, or since its start; zero on the leader. */
+    Duration sinceContact() {
+        DivisionInfo info = division.get().getInfo();
+        long now = System.nanoTime();
+        long seen = contactNanos;
+        if (info.isLeader()) {
+            seen = now;
+        } else if (info.getLeaderId() != null) {
+            ServerRpcProto leader = info.getRoleInfoProto().getFollowerInfo().getLeaderInfo();
+            seen = leader.hasId() ? now - TimeUnit.MILLISECONDS.toNanos(leader.getLastRpcElapsedTimeMs()) : seen;
+        }
+        contactNanos = seen;
+        return Duration.ofNanos(Math.max(0, now - seen));
+    }
+
     /** Checks for contact. One thread calls this periodically. */
     void check() {
+        var unused = sinceContact();
         boolean overdue = isOverdue();
         if (overdue && !lost) {
             LOG.warn(

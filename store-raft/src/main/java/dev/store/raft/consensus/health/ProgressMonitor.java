@@ -2,6 +2,7 @@ package dev.store.raft.consensus.health;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.AlignedTimer;
+import dev.store.raft.LeaderContact;
 import dev.store.raft.ReplicaHealth;
 import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.datadir.RaftIds;
@@ -206,6 +207,11 @@ public final class ProgressMonitor {
     /** The leader that this member hears from, which may be itself; null if there is none. */
     public @Nullable RaftPeerId leader() {
         return knownLeader.id();
+    }
+
+    /** This member's contact with the leader at this moment. */
+    public LeaderContact leaderContact() {
+        return new LeaderContact(knownLeader.id() != null, knownLeader.sinceContact());
     }
 
     /** Whether the comparison with the other members allows this member to be ready. */

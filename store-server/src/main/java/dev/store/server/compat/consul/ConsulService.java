@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.raft.LeaderContact;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
@@ -148,7 +149,7 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
                     channel(context, params, calls),
                     backend,
                     lockState);
-            response = dispatch(request, found.route().handler());
+            response = dispatch(request, found.route().handler()).thenApply(result -> withContact(request, result));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }
@@ -161,6 +162,16 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
                     }
                     return error(error, context);
                 });
+    }
+
+    private static ConsulResponse withContact(ConsulRequest request, ConsulResponse response) {
+        LeaderContact contact = request.leaderContact();
+        return contact.equals(LeaderContact.CURRENT)
+                ? response
+                : response.header("x-consul-knownleader", Boolean.toString(contact.known()))
+                        .header(
+                                "x-consul-lastcontact",
+                                Long.toString(contact.age().toMillis()));
     }
 
     private CompletableFuture<ConsulResponse> dispatch(ConsulRequest request, ConsulRoutes.Handler handler) {

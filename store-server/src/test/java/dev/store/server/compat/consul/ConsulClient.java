@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -35,7 +36,15 @@ public final class ConsulClient {
         url = "http://127.0.0.1:" + port + "/v1/";
     }
 
-    public record Response(int status, String body, long index) {
+    public record Response(int status, String body, HttpHeaders headers) {
+        public long index() {
+            return headers.firstValueAsLong("X-Consul-Index").orElse(0);
+        }
+
+        public String header(String name) {
+            return headers.firstValue(name).orElse("");
+        }
+
         public JsonNode json() {
             try {
                 return JSON.readTree(body);
@@ -53,10 +62,7 @@ public final class ConsulClient {
     }
 
     private static Response toResponse(HttpResponse<String> response) {
-        return new Response(
-                response.statusCode(),
-                response.body(),
-                response.headers().firstValueAsLong("X-Consul-Index").orElse(0));
+        return new Response(response.statusCode(), response.body(), response.headers());
     }
 
     public Response get(String path) {

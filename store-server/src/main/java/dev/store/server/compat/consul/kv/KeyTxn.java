@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.raft.LeaderContact;
 import dev.store.server.compat.consul.model.CompanionKeys;
 import dev.store.server.compat.consul.model.KeyOp;
 import dev.store.server.compat.consul.model.KeyOp.Verb;
@@ -176,7 +177,11 @@ final class KeyTxn {
                     list.addObject().put("OpIndex", position).put("What", what));
         }
         if (!writes) {
-            json.put("Index", 0).put("LastContact", 0).put("KnownLeader", true).put("ConsistencyLevel", "");
+            LeaderContact contact = request.leaderContact();
+            json.put("Index", 0)
+                    .put("LastContact", contact.age().toNanos())
+                    .put("KnownLeader", contact.known())
+                    .put("ConsistencyLevel", "");
         }
         long weight = results.values().stream()
                 .flatMap(List::stream)

@@ -54,15 +54,27 @@ public final class BlockingQueries {
                 .eventLoop()
                 .schedule(() -> changed.complete(0L), wait.toMillis(), TimeUnit.MILLISECONDS);
         watch.start(index, changed);
-        return changed.whenComplete((revision, failure) -> timer.cancel(false)).thenCompose(revision -> {
-            // This member has already applied the change, so the read is local unless the client asked for ?consistent.
-            ReadOptions after = request.params().has("consistent")
-                    ? read
-                    : ReadOptions.newBuilder()
-                            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                            .setAtLeastRevision(revision)
-                            .build();
-            return LargeHttpResponses.gather(request.context(), () -> query.execute(after, Math.max(index, revision)));
+        // Once the member has every write from before the request, a later local read is linearizable. Confirming
+        // that during the wait keeps the round trip to the leader out of the response to a change.
+        CompletableFuture<?> confirmed = read.getConsistency() == ReadConsistency.READ_CONSISTENCY_LINEARIZABLE
+                        && !request.params().has("consistent")
+                ? request.backend().awaitFresh(request, read)
+                : CompletableFuture.completedFuture(null);
+        var unused = confirmed.exceptionally(failure -> {
+            changed.completeExceptionally(failure);
+            return null;
         });
+        return changed.whenComplete((revision, failure) -> timer.cancel(false))
+                .thenCompose(revision -> confirmed.thenApply(fresh -> revision))
+                .thenCompose(revision -> {
+                    ReadOptions after = request.params().has("consistent")
+                            ? read
+                            : ReadOptions.newBuilder()
+                                    .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                                    .setAtLeastRevision(revision)
+                                    .build();
+                    return LargeHttpResponses.gather(
+                            request.context(), () -> query.execute(after, Math.max(index, revision)));
+                });
     }
 }

@@ -13,6 +13,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.LeaderContact;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.NameRange;
@@ -175,6 +176,10 @@ public final class ConsulBackend {
     /** Completes with the revision of the service view, once the view is as fresh as the options require. */
     CompletableFuture<Long> awaitFresh(ConsulRequest request, ReadOptions read) {
         return request.onEventLoop(context.records().fresh(read));
+    }
+
+    LeaderContact leaderContact() {
+        return context.replica().leaderContact();
     }
 
     /** This member's view of services. A route must filter it by the caller's permissions. */

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.raft.LeaderContact;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
@@ -149,6 +150,11 @@ public record ConsulRequest(
                                 ? ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
                                 : ReadConsistency.READ_CONSISTENCY_LINEARIZABLE)
                 .build();
+    }
+
+    /** The contact with the leader that the response reports. Clients use it to bound the age of a stale read. */
+    public LeaderContact leaderContact() {
+        return params.has("stale") ? backend.leaderContact() : LeaderContact.CURRENT;
     }
 
     /** Makes a unary call with a deadline. */
