@@ -13,6 +13,7 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.api.v1.ConfigReceiptsRequest;
+import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.SharedCluster;
@@ -154,6 +155,31 @@ class AutoAbortTest {
         await(history -> history.getGray().getRejectedByList().equals(List.of("a")));
         start(request("x"));
         assertThat(history().getGray().getRejectedByList()).isEmpty();
+    }
+
+    @Test
+    void aRollbackToAnAbortedVersionWarns() {
+        config(cluster.leader())
+                .publish(ConfigMessages.release(text(ENTRY, "stable")).toBuilder()
+                        .setNamespace(SHARED.namespace())
+                        .build());
+        start(request("x").setAutoAbort(1));
+        reject(cluster.leader(), "a", 2);
+        await(history -> !history.hasGray());
+        ConfigRollbackRequest.Builder back = ConfigRollbackRequest.newBuilder()
+                .setNamespace(SHARED.namespace())
+                .setKey(key(ENTRY));
+
+        assertThat(config(cluster.leader())
+                        .rollback(back.setToVersion(2).build())
+                        .getWarningsList())
+                .singleElement()
+                .asString()
+                .contains("never promoted");
+        assertThat(config(cluster.leader())
+                        .rollback(back.setToVersion(1).build())
+                        .getWarningsList())
+                .isEmpty();
     }
 
     @Test

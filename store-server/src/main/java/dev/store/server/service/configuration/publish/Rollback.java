@@ -28,6 +28,9 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
     private final Caller caller;
     private final ProtectionWarnings protection;
 
+    /** The warnings of the last plan. */
+    private volatile List<String> warnings = List.of();
+
     public Rollback(Caller caller, ConfigContext context, EntryName name, ConfigRollbackRequest request) {
         this.context = context;
         this.name = name;
@@ -58,6 +61,10 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
                     String.valueOf(request.getToVersion()),
                     "a plain version, because " + name + " is no longer secret; publish it with --secret first");
         }
+        warnings = old.getGray()
+                ? List.of("version " + old.getVersion() + " of " + name
+                        + " is a canary version that was never promoted, and now applies to all subscribers")
+                : List.of();
         return context.secrets().open(stored, name, old);
     }
 
@@ -90,6 +97,7 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
     @Override
     public ConfigPublishResponse response(CommandResult result) {
         return Publication.response(context, result).toBuilder()
+                .addAllWarnings(warnings)
                 .addAllWarnings(protection.committed())
                 .build();
     }
