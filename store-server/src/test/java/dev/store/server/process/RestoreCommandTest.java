@@ -73,6 +73,7 @@ class RestoreCommandTest {
         }
         Path volume = Files.createDirectories(directory.resolve("new/n1"));
         Files.createDirectory(volume.resolve("lost+found"));
+        Files.createDirectories(volume.resolve(".cache/store"));
         Path config = Files.writeString(directory.resolve("store.yaml"), documentedSettingsWithoutMembers());
         String[] restore = {
             "snapshot",

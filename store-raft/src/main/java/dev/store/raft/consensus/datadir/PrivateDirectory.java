@@ -16,8 +16,11 @@ import org.slf4j.LoggerFactory;
 public final class PrivateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
-    /** Entries that file systems and NFS servers put at the root of a new volume. */
-    private static final Set<String> VOLUME_ENTRIES = Set.of("lost+found", ".snapshot");
+    /**
+     * Entries that file systems and NFS servers put at the root of a new volume, and the cache that the launcher creates if the directory is
+     * its user's home.
+     */
+    private static final Set<String> VOLUME_ENTRIES = Set.of("lost+found", ".snapshot", ".cache");
 
     private PrivateDirectory() {}
 
