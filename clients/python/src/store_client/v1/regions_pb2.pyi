@@ -366,6 +366,7 @@ class CopyDifferences(google.protobuf.message.Message):
     WITHHELD_FIELD_NUMBER: builtins.int
     SERVICES_FIELD_NUMBER: builtins.int
     INSTANCES_FIELD_NUMBER: builtins.int
+    EMPTIED_SERVICES_FIELD_NUMBER: builtins.int
     @property
     def replaced(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
     @property
@@ -378,6 +379,8 @@ class CopyDifferences(google.protobuf.message.Message):
     services: builtins.int
     """The selected services and instances of the source."""
     instances: builtins.int
+    emptied_services: builtins.int
+    """The services whose copy has instances, and loses all of them."""
     def __init__(
         self,
         *,
@@ -389,8 +392,9 @@ class CopyDifferences(google.protobuf.message.Message):
         withheld: builtins.int = ...,
         services: builtins.int = ...,
         instances: builtins.int = ...,
+        emptied_services: builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["creations", b"creations", "deleted", b"deleted", "deletions", b"deletions", "instances", b"instances", "replaced", b"replaced", "replacements", b"replacements", "services", b"services", "withheld", b"withheld"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["creations", b"creations", "deleted", b"deleted", "deletions", b"deletions", "emptied_services", b"emptied_services", "instances", b"instances", "replaced", b"replaced", "replacements", b"replacements", "services", b"services", "withheld", b"withheld"]) -> None: ...
 
 global___CopyDifferences = CopyDifferences
 
@@ -645,6 +649,7 @@ class RegionDescribeResponse(google.protobuf.message.Message):
     INSTANCE_BYTES_FIELD_NUMBER: builtins.int
     ENTRIES_FIELD_NUMBER: builtins.int
     SCHEMAS_FIELD_NUMBER: builtins.int
+    POPULATED_SERVICES_FIELD_NUMBER: builtins.int
     @property
     def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
     region: builtins.str
@@ -657,6 +662,9 @@ class RegionDescribeResponse(google.protobuf.message.Message):
         """The newest versions, with only their key, checksum, size and `secret`."""
     @property
     def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownCopy]: ...
+    @property
+    def populated_services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+        """The selected services that have instances."""
     def __init__(
         self,
         *,
@@ -668,9 +676,10 @@ class RegionDescribeResponse(google.protobuf.message.Message):
         instance_bytes: builtins.int = ...,
         entries: collections.abc.Iterable[store_client.v1.config_pb2.ConfigEntry] | None = ...,
         schemas: collections.abc.Iterable[global___KnownCopy] | None = ...,
+        populated_services: collections.abc.Iterable[builtins.str] | None = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "region", b"region", "schemas", b"schemas", "services", b"services"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "populated_services", b"populated_services", "region", b"region", "schemas", b"schemas", "services", b"services"]) -> None: ...
 
 global___RegionDescribeResponse = RegionDescribeResponse
 

@@ -59,7 +59,8 @@ final class CopyOptions {
         for (String line : RegionText.lines(differences)) {
             command.say(line);
         }
-        if (!dryRun && differences.getReplacements() + differences.getDeletions() > 0) {
+        if (!dryRun
+                && differences.getReplacements() + differences.getDeletions() + differences.getEmptiedServices() > 0) {
             ProtectionPrompt.confirmPlan(command, yes, "this cluster");
         }
         return !dryRun;

@@ -4,6 +4,7 @@ import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
+import dev.store.cli.command.ConnectionOptions;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
@@ -27,6 +28,13 @@ abstract class LinkCommand extends CallCommand {
     @Override
     protected BlockingClient blockingClient() {
         return blockingClient(cluster.endpoints(context.environment()), cluster.timeoutMillis(DEFAULT_TIMEOUT_MILLIS));
+    }
+
+    /** Fails if the user has named a namespace, and so expects a smaller effect than the command has. */
+    static void refuseNamespace(ConnectionOptions options, String reason) {
+        if (options.hasNamespaceOption()) {
+            throw new IllegalArgumentException("--namespace: not allowed, because " + reason);
+        }
     }
 
     /** The namespace as the status names it. */

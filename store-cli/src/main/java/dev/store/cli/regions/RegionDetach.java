@@ -63,6 +63,8 @@ final class RegionDetach extends LinkCommand {
                     "namespace " + namedNamespace() + " imports no group from " + region
                             + "; name services with --service");
         }
+        requireImported(selection.getGroupsList(), present.getSelection().getGroupsList());
+        requireImported(selection.getServicesList(), present.getSelection().getServicesList());
         if (selection.getGroupsCount() > 0 && present.hasConfiguration()) {
             say("make " + String.join(", ", selection.getGroupsList()) + " writable here: "
                     + lastContact(present.getConfiguration()));
@@ -89,6 +91,18 @@ final class RegionDetach extends LinkCommand {
                 .build();
         return printConfirmation(
                 "detached", client.unary(RegionMethods.detach(), request).getHeader());
+    }
+
+    /** The server checks the same, but a dry run does not ask it. */
+    private void requireImported(List<String> named, List<String> imported) {
+        for (String name : named) {
+            if (!imported.contains(name)) {
+                throw new StoreException(
+                        ErrorCode.REGION_NOT_FOUND,
+                        "namespace " + namedNamespace() + " does not import " + name + " from " + region
+                                + "; name services and groups as `store region status` shows them");
+            }
+        }
     }
 
     private String lastContact(CopyStatus copy) {

@@ -34,6 +34,7 @@ final class RegionEvacuate extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        LinkCommand.refuseNamespace(cluster, "an evacuation moves the callers of all namespaces");
         long revision = client.unary(
                         RegionMethods.evacuate(),
                         EvacuateRequest.newBuilder().setEvacuated(!end).build())

@@ -35,6 +35,7 @@ final class RegionRemove extends LinkCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        refuseNamespace(cluster, "a link serves all namespaces; `store region detach` stops the imports of one");
         RemoveLinkRequest request =
                 RemoveLinkRequest.newBuilder().setRegion(region).build();
         var unused = client.unary(

@@ -134,6 +134,7 @@ public final class RegionText {
     static Json write(Json json, CopyDifferences differences) {
         json.field("services", differences.getServices())
                 .field("instances", differences.getInstances())
+                .field("emptied_services", differences.getEmptiedServices())
                 .field("creations", differences.getCreations())
                 .field("replacements", differences.getReplacements())
                 .field("deletions", differences.getDeletions())
@@ -156,6 +157,11 @@ public final class RegionText {
                 + Text.count(differences.getInstances(), "instance", "instances") + "; entries: "
                 + differences.getCreations()
                 + " new, " + differences.getReplacements() + " replaced, " + differences.getDeletions() + " deleted");
+        if (differences.getEmptiedServices() > 0) {
+            lines.add("delete all copied instances of "
+                    + Text.count(differences.getEmptiedServices(), "service", "services")
+                    + ", whose callers can then no longer fail over to that region");
+        }
         if (differences.getWithheld() > 0) {
             lines.add("not copied without --secrets: " + Text.count(differences.getWithheld(), "secret", "secrets"));
         }

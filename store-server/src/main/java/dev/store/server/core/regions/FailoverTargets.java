@@ -17,7 +17,7 @@ public record FailoverTargets(RegionView regions, ServiceDirectory services) {
             if (standby == null) {
                 if (!regions.importsService(new ImportId(namespace, target), service)) {
                     problems.add(service + " is not imported from " + target + "; run \"store region import " + target
-                            + " --service " + service + "\"");
+                            + " --service " + service + " -n " + namespace + "\"");
                 }
                 continue;
             }
@@ -26,7 +26,7 @@ public record FailoverTargets(RegionView regions, ServiceDirectory services) {
             if (other == null || !other.policy().getStandbyForList().contains(service)) {
                 problems.add(standby + " has not agreed to be the standby of " + service
                         + "; its owner must run \"store service policy " + standby + " --standby-for " + service
-                        + "\"");
+                        + " -n " + namespace + "\"");
             }
         }
         return problems;

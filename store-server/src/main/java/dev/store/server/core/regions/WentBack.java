@@ -20,7 +20,7 @@ public final class WentBack {
         return new StoreException(
                 ErrorCode.LINK_FAILED,
                 "region " + region
-                        + " has lost writes that the copy has, as after a start on old disks; run \"store region resume "
+                        + " has lost writes that the copy has, as after a restore or a start on old disks; run \"store region resume "
                         + region + " --accept --dry-run\" to see the differences",
                 Map.of(DETAIL, "true"),
                 null);

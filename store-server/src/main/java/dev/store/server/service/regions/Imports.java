@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import dev.store.api.client.Calls;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.RegionLink;
 import dev.store.raft.NamedThreads;
@@ -42,7 +43,12 @@ final class Imports implements AutoCloseable {
 
     /** A session is replaced when any of this changes. */
     private record Key(
-            ImportId id, ImportId.Part part, long settingsRevision, SourceClients.Source source, long term) {}
+            ImportId id,
+            ImportId.Part part,
+            long settingsRevision,
+            SourceClients.Source source,
+            long term,
+            boolean exposesSecrets) {}
 
     private record Running(ImportSession session, long startedNanos) {}
 
@@ -87,6 +93,7 @@ final class Imports implements AutoCloseable {
     }
 
     private Set<Key> wanted(long term) {
+        boolean open = context.server().authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE;
         Set<Key> wanted = new HashSet<>();
         Map<RegionLink, SourceClients.Source> known = new HashMap<>();
         context.regions().imports().forEach((id, settings) -> {
@@ -96,7 +103,14 @@ final class Imports implements AutoCloseable {
                         part == ImportId.Part.CONFIGURATION && settings.value().getPaused();
                 if (link != null && !paused && part.isIn(settings.value().getSelection())) {
                     wanted.add(new Key(
-                            id, part, settings.revision(), known.computeIfAbsent(link.value(), sources::source), term));
+                            id,
+                            part,
+                            settings.revision(),
+                            known.computeIfAbsent(link.value(), sources::source),
+                            term,
+                            open
+                                    && part == ImportId.Part.CONFIGURATION
+                                    && settings.value().getSelection().getSecretGroupsCount() > 0));
                 }
             }
         });
@@ -127,6 +141,11 @@ final class Imports implements AutoCloseable {
     private void start(Key key, long now) {
         ImportFence fence = new ImportFence(context.server(), context.regions(), key.id, key.part);
         CopyProgress.Tracker progress = context.progress().track(key.id, key.part, fence.selection());
+        if (key.exposesSecrets) {
+            progress.failed(
+                    "the import has secrets, but this cluster no longer enforces access control; enforce it, or detach those groups");
+            return;
+        }
         try {
             Calls source = clients.computeIfAbsent(key.source, sources::open).calls();
             ImportSession session =

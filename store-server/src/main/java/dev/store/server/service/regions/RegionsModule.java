@@ -1,14 +1,12 @@
 package dev.store.server.service.regions;
 
 import com.google.protobuf.Message;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.RegionDescribeRequest;
 import dev.store.api.v1.RegionDetachRequest;
 import dev.store.api.v1.RegionExportRequest;
 import dev.store.api.v1.RegionImportRequest;
-import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionSelection;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.raft.Caller;
@@ -57,7 +55,7 @@ public final class RegionsModule implements ServerModule {
     private @Nullable Imports imports;
     private volatile @Nullable RegionReport report;
 
-    /** A follower's missing credential would otherwise show only when it becomes the leader. */
+    private @Nullable CredentialCheck credentials;
     private volatile List<String> setUpProblems = List.of();
 
     /** @param parts is called when the modules that own the data are open */
@@ -90,9 +88,11 @@ public final class RegionsModule implements ServerModule {
         report = opened;
         imports = new Imports(context, sources);
         server.threads().every(Imports.INTERVAL, "imports", imports::tick);
+        CredentialCheck check = new CredentialCheck(sources);
+        credentials = check;
         server.threads().every(CREDENTIAL_CHECK_INTERVAL, "link credentials", () -> {
-            if (!regions.links().isEmpty() || !setUpProblems.isEmpty()) {
-                var unused = operators.submit(() -> setUpProblems = checkSetUp(sources));
+            if (!regions.links().isEmpty() || !setUpProblems.isEmpty() || check.hasProbes()) {
+                var unused = operators.submit(() -> setUpProblems = checkSetUp(check));
             }
         });
         server.statusReporter().reportRegions(opened::isUsed);
@@ -149,19 +149,11 @@ public final class RegionsModule implements ServerModule {
         return (caller, request) -> operators.submit(() -> handler.apply(caller, request));
     }
 
-    private List<String> checkSetUp(SourceClients sources) {
-        List<String> problems = new ArrayList<>();
+    private List<String> checkSetUp(CredentialCheck check) {
+        List<String> problems = new ArrayList<>(check.run(
+                regions.links().values().stream().map(RegionView.Stored::value).toList()));
         if (regions.own().isEmpty() && !regions.links().isEmpty()) {
             problems.add("the cluster has links to other regions, but cluster.region is not set");
-        }
-        for (RegionView.Stored<RegionLink> link : regions.links().values()) {
-            try {
-                if (!link.value().getCredential().isEmpty()) {
-                    sources.directory(link.value());
-                }
-            } catch (StoreException e) {
-                problems.add(String.valueOf(e.getMessage()));
-            }
         }
         return problems;
     }
@@ -186,6 +178,9 @@ public final class RegionsModule implements ServerModule {
     public void stop() {
         if (imports != null) {
             imports.close();
+        }
+        if (credentials != null) {
+            credentials.close();
         }
     }
 

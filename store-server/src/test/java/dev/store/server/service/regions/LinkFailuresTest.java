@@ -13,18 +13,24 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.files.MasterKeyFile;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.CopyStatus;
+import dev.store.api.v1.CreateTokenRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.RegionImportRequest;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.RemoveLinkRequest;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
+import dev.store.api.v1.StatusRequest;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
@@ -106,6 +112,7 @@ class LinkFailuresTest {
             SetLinkResponse plan =
                     eu.regions().setLink(Region.link("us").setDryRun(true).build());
             assertThat(plan.getDifferences().getDeletedList()).containsExactly("default: shared/a");
+            assertThat(plan.getDifferences().getEmptiedServices()).isOne();
             refused(ErrorCode.REGION_NOT_FOUND, () -> eu.regions()
                     .setLink(Region.link("us")
                             .setAccept(true)
@@ -249,6 +256,9 @@ class LinkFailuresTest {
 
             us.access.revoke("first");
             eu.awaitError(us, "refuses the link's credential");
+            // A changed file is checked at once.
+            Files.writeString(credential.resolve("token"), TestAccessControl.secret("first"));
+            awaitProblem(eu, "has a credential that the source refuses");
             assertCopyIsWhole(us, eu);
 
             Grant reveal = read(AccessKind.ACCESS_KIND_CONFIGURATION, "shared/").toBuilder()
@@ -264,10 +274,45 @@ class LinkFailuresTest {
             assertThat(eu.entry("shared/db").getSecret()).isTrue();
             assertThat(eu.entry("shared/db").getContent().toStringUtf8()).isEqualTo("password: hunter2");
 
+            assertSecretsNeedEnforcement(us, eu);
             assertSecretIsNotDroppedByAccident(us, eu);
             assertStatusHidesUnreadableServices(eu);
+            assertExpiryIsAnnounced(us, eu, credential.resolve("token"));
         }
         assertSecretIsEncrypted();
+    }
+
+    private static void assertExpiryIsAnnounced(Region us, Region eu, Path token) throws IOException {
+        String expiring = AccessGrpc.newBlockingStub(us.channel())
+                .createToken(CreateTokenRequest.newBuilder()
+                        .setName("third")
+                        .addRoles("link")
+                        .setTtlMs(3_600_000)
+                        .build())
+                .getSecret();
+        Files.writeString(token, expiring);
+        awaitProblem(eu, "has a credential that expires at");
+    }
+
+    private static void awaitProblem(Region region, String text) {
+        await(
+                text,
+                () ->
+                        MaintenanceGrpc.newBlockingStub(region.channel())
+                                .status(StatusRequest.getDefaultInstance())
+                                .getProblemsList()
+                                .stream()
+                                .anyMatch(problem -> problem.contains(text)));
+    }
+
+    private static void assertSecretsNeedEnforcement(Region us, Region eu) {
+        AccessGrpc.newBlockingStub(eu.channel())
+                .setAccessMode(SetAccessModeRequest.newBuilder()
+                        .setMode(AccessMode.ACCESS_MODE_OFF)
+                        .build());
+        eu.awaitError(us, "no longer enforces access control");
+        Objects.requireNonNull(eu.access).enforce();
+        eu.awaitCurrent(us);
     }
 
     private static void assertSecretIsNotDroppedByAccident(Region us, Region eu) {

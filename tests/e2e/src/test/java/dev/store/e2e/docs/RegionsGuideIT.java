@@ -257,6 +257,9 @@ class RegionsGuideIT {
             block("store service policy pay-basic").forEach(command -> run(eu, command));
             block("store region resume").forEach(command -> run(eu, command));
             assertRefused(eu, "store region resume us -n typo", "namespace typo imports nothing from us");
+            assertRefused(eu, "store region evacuate -n shop", "all namespaces");
+            assertRefused(eu, "store region remove us -n shop", "all namespaces");
+            assertRefused(eu, "store region detach us -n shop --group shraed --dry-run", "does not import shraed");
             assertRefused(eu, "store region remove us --dry-run", "store region detach us -n shop");
             run(eu, "store region detach us -n shop --yes");
             run(eu, "echo 'limit: 1' | store config publish shared/pay.yaml - -n shop");

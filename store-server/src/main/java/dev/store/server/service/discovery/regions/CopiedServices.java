@@ -14,6 +14,7 @@ import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.regions.RegionView;
 import dev.store.server.service.discovery.view.ServiceSnapshot;
 import dev.store.server.service.discovery.view.ServiceView;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The services part of imports and exports. */
@@ -36,6 +37,9 @@ public final class CopiedServices implements CopiedData {
             response.setServices(response.getServices() + 1)
                     .setInstances(response.getInstances() + service.instances().size())
                     .setInstanceBytes(response.getInstanceBytes() + bytes(service));
+            if (!service.instances().isEmpty()) {
+                response.addPopulatedServices(service.name());
+            }
         }
     }
 
@@ -60,12 +64,16 @@ public final class CopiedServices implements CopiedData {
         differences
                 .setServices(differences.getServices() + source.getServices())
                 .setInstances(differences.getInstances() + source.getInstances());
+        Set<String> populated = Set.copyOf(source.getPopulatedServicesList());
         long keys = source.getInstances();
         long bytes = source.getInstanceBytes();
         for (ServiceSnapshot copy : view.copies(id.namespace(), id.region()).values()) {
             if (RegionNames.selects(selection, copy.name())) {
                 keys -= copy.instances().size();
                 bytes -= bytes(copy);
+                if (!copy.instances().isEmpty() && !populated.contains(copy.name())) {
+                    differences.setEmptiedServices(differences.getEmptiedServices() + 1);
+                }
             }
         }
         return new Growth(keys, bytes);

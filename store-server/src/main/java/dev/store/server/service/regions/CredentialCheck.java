@@ -1,0 +1,122 @@
+package dev.store.server.service.regions;
+
+import dev.store.api.client.StoreClient;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.WhoAmIRequest;
+import dev.store.api.v1.WhoAmIResponse;
+import java.io.File;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Checks this member's credential for each link. Only the leader uses it, so a missing, revoked or expiring one would otherwise show only
+ * when copying stops. No method waits for a source.
+ */
+final class CredentialCheck implements AutoCloseable {
+    private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final Duration SOON = Duration.ofDays(30);
+
+    /**
+     * One question to a source.
+     *
+     * @param files the modification times of the credential's files, so that a renewal is checked at once
+     * @param problem empty if there is none, or if the source does not respond, which the copies' state reports
+     */
+    private record Probe(List<Long> files, long startedNanos, StoreClient client, CompletableFuture<String> problem) {}
+
+    private final SourceClients sources;
+    private final Map<RegionLink, Probe> probes = new ConcurrentHashMap<>();
+    private final Map<RegionLink, String> found = new HashMap<>();
+    private boolean closed;
+
+    CredentialCheck(SourceClients sources) {
+        this.sources = sources;
+    }
+
+    /** Starts the probes that are due, and returns the problems that are known. It reads files. */
+    synchronized List<String> run(Collection<RegionLink> links) {
+        List.copyOf(probes.keySet()).stream()
+                .filter(link -> !links.contains(link))
+                .forEach(this::drop);
+        found.keySet().retainAll(links);
+        List<String> problems = new ArrayList<>();
+        for (RegionLink link : links) {
+            try {
+                if (!closed && !link.getCredential().isEmpty()) {
+                    problems.add(check(link));
+                }
+            } catch (StoreException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+        problems.removeIf(String::isEmpty);
+        return problems;
+    }
+
+    /** Whether a run has something to clean up, even if there is no link. */
+    boolean hasProbes() {
+        return !probes.isEmpty();
+    }
+
+    private String check(RegionLink link) {
+        File directory = sources.directory(link).toFile();
+        List<Long> files = Stream.of("ca.pem", "token", "cert.pem", "key.pem")
+                .map(name -> new File(directory, name).lastModified())
+                .toList();
+        Probe last = probes.get(link);
+        if (last != null && last.problem.isDone()) {
+            found.put(link, last.problem.join());
+            last.client.close();
+        }
+        if (last == null || !last.files.equals(files) || System.nanoTime() - last.startedNanos > PERIOD_NANOS) {
+            drop(link);
+            StoreClient client = sources.open(link);
+            CompletableFuture<String> problem = client.calls()
+                    .repeatable(
+                            AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), WhoAmIResponse::getHeader)
+                    .handle((identity, failure) -> failure == null ? expiry(link, identity) : refusal(link, failure));
+            probes.put(link, new Probe(files, System.nanoTime(), client, problem));
+        }
+        return found.getOrDefault(link, "");
+    }
+
+    private static String expiry(RegionLink link, WhoAmIResponse identity) {
+        Instant end = Instant.ofEpochMilli(identity.getExpiresAtMs());
+        return identity.getExpiresAtMs() == 0 || end.isAfter(Instant.now().plus(SOON))
+                ? ""
+                : "the link to " + link.getRegion() + " has a credential that expires at " + end
+                        + "; replace it on every member";
+    }
+
+    private static String refusal(RegionLink link, Throwable failure) {
+        StoreException error = GrpcErrors.fromGrpc(failure);
+        return error.code() == ErrorCode.UNAUTHENTICATED
+                ? "the link to " + link.getRegion() + " has a credential that the source refuses: " + error.getMessage()
+                : "";
+    }
+
+    private void drop(RegionLink link) {
+        Probe probe = probes.remove(link);
+        if (probe != null) {
+            probe.client.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        List.copyOf(probes.keySet()).forEach(this::drop);
+    }
+}
