@@ -7,6 +7,14 @@ theme:
   # The site loads nothing from other hosts.
   font: false
   features: [navigation.tabs, navigation.sections, navigation.footer, content.code.copy, search.highlight]
+plugins:
+  # Reads the search ranks that bin/site writes.
+  - meta
+  - search:
+      # A word also ends at punctuation. A dot does not end it inside a version number.
+      separator: '[\s\-,:;!?=\[\]()"`/]+|\.(?!\d)'
+      fields:
+        title: {boost: 10}
 markdown_extensions:
   - pymdownx.superfences
   - toc:
