@@ -165,7 +165,10 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
     }
 
     private static ConsulResponse withContact(ConsulRequest request, ConsulResponse response) {
-        LeaderContact contact = request.leaderContact();
+        LeaderContact contact =
+                request.method() == HttpMethod.GET || request.context().path().equals(PATH + "txn")
+                        ? request.leaderContact()
+                        : LeaderContact.CURRENT;
         return contact.equals(LeaderContact.CURRENT)
                 ? response
                 : response.header("x-consul-knownleader", Boolean.toString(contact.known()))

@@ -59,7 +59,7 @@ final class StatusRoutes {
             }
             var unused = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
         };
-        return BlockingQueries.execute(request, never, (read, known) -> ConsulResponse.json(ConsulJson.array())
+        return BlockingQueries.executeLocally(request, never, (read, known) -> ConsulResponse.json(ConsulJson.array())
                 .withIndex(1)
                 .completed());
     }

@@ -41,7 +41,19 @@ public final class BlockingQueries {
     }
 
     public static CompletableFuture<ConsulResponse> execute(ConsulRequest request, Watch watch, Query query) {
-        ReadOptions read = request.readOptions();
+        return run(request, request.readOptions(), watch, query);
+    }
+
+    /** Like {@link #execute}, for a result that depends on no stored data, and so needs no majority. */
+    public static CompletableFuture<ConsulResponse> executeLocally(ConsulRequest request, Watch watch, Query query) {
+        ReadOptions local = request.readOptions().toBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .build();
+        return run(request, local, watch, query);
+    }
+
+    private static CompletableFuture<ConsulResponse> run(
+            ConsulRequest request, ReadOptions read, Watch watch, Query query) {
         long index = request.params().index();
         Duration given = request.params().duration("wait");
         if (index == 0) {

@@ -138,8 +138,7 @@ public record ConsulRequest(
      * meets any bound on staleness.
      */
     public ReadOptions readOptions() {
-        Duration maxStale = params.duration("max_stale");
-        boolean bounded = maxStale != null && !maxStale.isZero();
+        boolean bounded = hasMaxStale();
         if (params.has("consistent") && (bounded || params.has("stale") || params.has("cached"))) {
             throw ConsulException.badRequest("Cannot specify ?" + (params.has("cached") ? "cached" : "stale")
                     + " with ?consistent, conflicting semantics.");
@@ -154,7 +153,12 @@ public record ConsulRequest(
 
     /** The contact with the leader that the response reports. Clients use it to bound the age of a stale read. */
     public LeaderContact leaderContact() {
-        return params.has("stale") ? backend.leaderContact() : LeaderContact.CURRENT;
+        return params.has("stale") && !hasMaxStale() ? backend.leaderContact() : LeaderContact.CURRENT;
+    }
+
+    private boolean hasMaxStale() {
+        Duration maxStale = params.duration("max_stale");
+        return maxStale != null && !maxStale.isZero();
     }
 
     /** Makes a unary call with a deadline. */

@@ -22,6 +22,8 @@ class CutOffMemberTest {
             ConsulClient behind = new ConsulClient(follower.server().clientPort());
             leader.put("kv/k", "old");
             assertThat(behind.get("kv/k?raw").body()).isEqualTo("old");
+            assertThat(behind.get("kv/k?stale&max_stale=1ms").header("X-Consul-LastContact"))
+                    .isEqualTo("0");
 
             cluster.cutOff(follower, true);
             assertThat(leader.put("kv/k", "new").body()).contains("true");
@@ -36,6 +38,8 @@ class CutOffMemberTest {
                         && Long.parseLong(stale.header("X-Consul-LastContact")) >= 100;
             });
             assertThat(leader.get("kv/k?stale").header("X-Consul-LastContact")).isEqualTo("0");
+
+            assertThat(behind.get("event/list?index=1&wait=10ms").status()).isEqualTo(200);
 
             cluster.cutOff(follower, false);
             assertThat(blocking).allSatisfy(query -> assertThat(query.join())
