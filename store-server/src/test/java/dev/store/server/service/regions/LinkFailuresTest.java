@@ -255,11 +255,7 @@ class LinkFailuresTest {
                     () -> eu.importFrom(us, groups("shared").addSecretGroups("shared")));
 
             us.access.revoke("first");
-            eu.awaitError(us, "refuses the link's credential");
-            // A changed file is checked at once.
-            Files.writeString(credential.resolve("token"), TestAccessControl.secret("first"));
-            awaitProblem(eu, "has a credential that the source refuses");
-            assertCopyIsWhole(us, eu);
+            assertRefusalIsReported(us, eu, credential.resolve("token"));
 
             Grant reveal = read(AccessKind.ACCESS_KIND_CONFIGURATION, "shared/").toBuilder()
                     .addActions(AccessAction.ACCESS_ACTION_REVEAL)
@@ -280,6 +276,14 @@ class LinkFailuresTest {
             assertExpiryIsAnnounced(us, eu, credential.resolve("token"));
         }
         assertSecretIsEncrypted();
+    }
+
+    private static void assertRefusalIsReported(Region us, Region eu, Path token) throws IOException {
+        eu.awaitError(us, "refuses the link's credential");
+        // A changed file is checked at once.
+        Files.writeString(token, TestAccessControl.secret("first"));
+        awaitProblem(eu, "has a credential that the source refuses");
+        assertCopyIsWhole(us, eu);
     }
 
     private static void assertExpiryIsAnnounced(Region us, Region eu, Path token) throws IOException {
