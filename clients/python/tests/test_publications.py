@@ -36,7 +36,8 @@ def test_entries_and_groups_arrive_together(client, admin):
         ({"g/a": "2", "g/new": "2", "h/b": "2"}, {"g/a", "g/new", "h/b"}),
         ({"g/a": "2", "h/b": "2"}, {"g/new"}),
     ]
-    assert configs.current is seen[-1] and not configs.stale
+    eventually(lambda: configs.current is seen[-1])  # A snapshot becomes current after the function has accepted it.
+    assert not configs.stale
     assert configs._resource.known.keys() == {("g", "a"), ("h", "b")}
 
 
