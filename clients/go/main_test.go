@@ -68,6 +68,8 @@ func alone(t *testing.T, test func(*fixture)) {
 	}()
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
+	// The first call registers the removal of all temporary directories, which must follow the closing of the clients that cache there.
+	t.TempDir()
 	f := &fixture{T: t, ctx: ctx, namespace: fmt.Sprintf("t%x", rand.Uint64())}
 	f.admin = f.client()
 	test(f)
