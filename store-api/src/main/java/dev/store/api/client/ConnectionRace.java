@@ -37,6 +37,13 @@ final class ConnectionRace extends LoadBalancer {
     private static final int MAX_PENDING = 4;
 
     private final Helper helper;
+
+    /**
+     * The subchannels that gRPC has not closed yet. It closes one only 5 s after its shutdown, and until then a call that picked it
+     * too late makes it dial again and again. A second shutdown, when the channel terminates, closes it at once.
+     */
+    private final Set<Subchannel> unclosed = new HashSet<>();
+
     private Dialer.@Nullable Target target;
     private @Nullable Race race;
 
@@ -94,6 +101,7 @@ final class ConnectionRace extends LoadBalancer {
     public void shutdown() {
         target = null;
         endRace();
+        List.copyOf(unclosed).forEach(Subchannel::shutdown);
     }
 
     private void endRace() {
@@ -182,6 +190,7 @@ final class ConnectionRace extends LoadBalancer {
                         .setAddresses(new EquivalentAddressGroup(address))
                         .build());
                 pending.add(dial);
+                unclosed.add(dial);
                 dial.start(state -> changed(dial, address, state));
                 dial.requestConnection();
             }
@@ -204,6 +213,9 @@ final class ConnectionRace extends LoadBalancer {
 
         private void changed(Subchannel dial, SocketAddress address, ConnectivityStateInfo info) {
             ConnectivityState state = info.getState();
+            if (state == ConnectivityState.SHUTDOWN) {
+                unclosed.remove(dial);
+            }
             if (race != this) {
                 return;
             }
