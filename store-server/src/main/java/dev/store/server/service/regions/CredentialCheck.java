@@ -4,6 +4,7 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.tls.TlsTrouble;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.WhoAmIRequest;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -32,13 +34,17 @@ final class CredentialCheck implements AutoCloseable {
      * One question to a source.
      *
      * @param files the modification times of the credential's files, so that a renewal is checked at once
-     * @param problem empty if there is none, or if the source does not respond, which the copies' state reports
+     * @param problem the empty string if there is none; absent if the source does not respond, which the copies' state reports
      */
-    private record Probe(List<Long> files, long startedNanos, StoreClient client, CompletableFuture<String> problem) {}
+    private record Probe(
+            List<Long> files, long startedNanos, StoreClient client, CompletableFuture<Optional<String>> problem) {}
 
     private final SourceClients sources;
     private final Map<RegionLink, Probe> probes = new ConcurrentHashMap<>();
+
+    /** The last result for the current files of each link. It stays while the source does not respond. */
     private final Map<RegionLink, String> found = new HashMap<>();
+
     private boolean closed;
 
     CredentialCheck(SourceClients sources) {
@@ -77,16 +83,20 @@ final class CredentialCheck implements AutoCloseable {
                 .toList();
         Probe last = probes.get(link);
         if (last != null && last.problem.isDone()) {
-            found.put(link, last.problem.join());
+            last.problem.join().ifPresent(problem -> found.put(link, problem));
             last.client.close();
+        }
+        if (last != null && !last.files.equals(files)) {
+            found.remove(link);
         }
         if (last == null || !last.files.equals(files) || System.nanoTime() - last.startedNanos > PERIOD_NANOS) {
             drop(link);
             StoreClient client = sources.open(link);
-            CompletableFuture<String> problem = client.calls()
+            CompletableFuture<Optional<String>> problem = client.calls()
                     .repeatable(
                             AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), WhoAmIResponse::getHeader)
-                    .handle((identity, failure) -> failure == null ? expiry(link, identity) : refusal(link, failure));
+                    .handle((identity, failure) ->
+                            failure == null ? Optional.of(expiry(link, identity)) : refusal(link, failure));
             probes.put(link, new Probe(files, System.nanoTime(), client, problem));
         }
         return found.getOrDefault(link, "");
@@ -100,11 +110,14 @@ final class CredentialCheck implements AutoCloseable {
                         + "; replace it on every member";
     }
 
-    private static String refusal(RegionLink link, Throwable failure) {
+    private static Optional<String> refusal(RegionLink link, Throwable failure) {
         StoreException error = GrpcErrors.fromGrpc(failure);
-        return error.code() == ErrorCode.UNAUTHENTICATED
-                ? "the link to " + link.getRegion() + " has a credential that the source refuses: " + error.getMessage()
-                : "";
+        String subject = "the link to " + link.getRegion();
+        if (error.code() == ErrorCode.UNAUTHENTICATED) {
+            return Optional.of(subject + " has a credential that the source refuses: " + error.getMessage());
+        }
+        return Optional.ofNullable(TlsTrouble.explain(error))
+                .map(cause -> subject + " fails the TLS handshake with its source: " + cause);
     }
 
     private void drop(RegionLink link) {

@@ -298,6 +298,32 @@ class LinkFailuresTest {
         awaitProblem(eu, "has a credential that expires at");
     }
 
+    @Test
+    void aMemberWithTheWrongCaSaysSoBeforeItHasToCopy() throws IOException {
+        TestCa ca = new TestCa(directory, "ca");
+        ca.write("node", "CN=node", List.of("n1.member.store"));
+        Path credential = Files.createDirectories(directory.resolve("links/us"));
+        Files.copy(directory.resolve("ca.crt"), credential.resolve("ca.pem"));
+        Files.writeString(credential.resolve("token"), TestAccessControl.secret("first"));
+        Map<String, String> target =
+                Map.of("cluster.link-credentials", directory.resolve("links").toString());
+        try (Region eu = new Region(directory.resolve("eu"), "eu", 1, target);
+                Region us = new Region(directory.resolve("us"), "us", 1, ca.settings("node", "accept"))) {
+            us.access = TestAccessControl.enforce(us.cluster.node(0))
+                    .role("link", read(AccessKind.ACCESS_KIND_SERVICES, "pay"))
+                    .token("first", "link");
+            SetLinkRequest.Builder link = Region.link("us", us.door.endpoint());
+            link.getLinkBuilder().setCredential("us").setServerName("n1.member.store");
+            eu.regions().setLink(link.build());
+
+            Files.writeString(
+                    credential.resolve("ca.pem"),
+                    new TestCa(directory, "other").ca().getCertificatePEM());
+
+            awaitProblem(eu, "fails the TLS handshake with its source: its certificate is not signed by a trusted CA");
+        }
+    }
+
     private static void awaitProblem(Region region, String text) {
         await(
                 text,
