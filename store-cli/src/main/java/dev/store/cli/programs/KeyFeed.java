@@ -3,6 +3,7 @@ package dev.store.cli.programs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Entry;
 import dev.store.api.client.Keys;
+import dev.store.api.client.Op;
 import dev.store.api.client.Watch;
 import dev.store.api.client.WatchEvent;
 import dev.store.api.client.WatchEvents;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The subscription to one key or to a prefix. */
@@ -20,6 +23,7 @@ final class KeyFeed extends Feed implements WatchListener {
     static final int MAX_BYTES = 16 << 20;
 
     private final Keys keys;
+    private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     private @Nullable Watch watch;
 
     /** The last complete state. A snapshot that is still arriving is not part of it. */
@@ -48,8 +52,31 @@ final class KeyFeed extends Feed implements WatchListener {
                 .start(this);
     }
 
-    synchronized SortedMap<String, String> values() {
-        return new TreeMap<>(complete);
+    /** The values. The snapshot is the member's own state, so the first call waits until that member has caught up with a majority. */
+    SortedMap<String, String> confirmedValues() {
+        if (!confirmed.isDone()) {
+            var unused = join(inputs.client()
+                    .kv()
+                    .linearizable()
+                    .range(Op.range(keys).limit(1).keysOnly()));
+            Objects.requireNonNull(watch).requestProgress();
+            long millis = inputs.timeout().toMillis();
+            if (!confirmed
+                    .copy()
+                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                    .join()) {
+                throw new StoreException(
+                        ErrorCode.DEADLINE_EXCEEDED, "no member confirmed the keys within " + millis + " ms");
+            }
+        }
+        synchronized (this) {
+            return new TreeMap<>(complete);
+        }
+    }
+
+    @Override
+    public void onProgress(long revision) {
+        confirmed.complete(true);
     }
 
     @Override

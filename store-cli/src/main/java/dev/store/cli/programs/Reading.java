@@ -84,7 +84,8 @@ final class Reading {
     }
 
     private SortedMap<String, String> read(String id, Keys selected) {
-        return keys.computeIfAbsent(open(id, KeyFeed.class, () -> new KeyFeed(inputs, id, selected)), KeyFeed::values);
+        return keys.computeIfAbsent(
+                open(id, KeyFeed.class, () -> new KeyFeed(inputs, id, selected)), KeyFeed::confirmedValues);
     }
 
     List<ServiceInstance> instances(String service, String tag) {
@@ -122,14 +123,6 @@ final class Reading {
             }
         });
         return versions;
-    }
-
-    /**
-     * Whether the cluster still has the versions that were read. Each entry arrives separately, so a reading could otherwise hold
-     * half of a publication.
-     */
-    boolean isConsistent() {
-        return versions().size() < 2 || isCurrent();
     }
 
     /** Asks the cluster whether the versions that were read are still this instance's targets. */

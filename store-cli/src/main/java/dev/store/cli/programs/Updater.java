@@ -101,9 +101,14 @@ final class Updater<T> {
         return true;
     }
 
+    /**
+     * Asks the cluster whether it still has the versions that were read, if that is in doubt. Each entry arrives separately, so a
+     * reading can hold half of a publication. And a subscription starts with old versions if its member is without a majority.
+     */
     private boolean isConsistent(Reading reading) {
         Map<EntryFeed, EntryFeed.Delivery> versions = reading.versions();
-        if (!versions.equals(consistent) && !reading.isConsistent()) {
+        boolean inDoubt = versions.size() > 1 || !consistent.keySet().containsAll(versions.keySet());
+        if (inDoubt && !versions.equals(consistent) && !reading.isCurrent()) {
             return false;
         }
         consistent = versions;
