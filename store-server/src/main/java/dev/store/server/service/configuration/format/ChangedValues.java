@@ -53,6 +53,9 @@ public final class ChangedValues {
             ConfigType.CONFIG_TYPE_DOTENV, Pattern.compile(CUT_BY_COMMENT.replace("%s", "#")),
             ConfigType.CONFIG_TYPE_INI, Pattern.compile(CUT_BY_COMMENT.replace("%s", "[#;]")));
 
+    /** A line, other than a comment, with an expression of Spring's. */
+    private static final Pattern EXPRESSION = Pattern.compile("(?![ \\t]*+#)(?>.*?#\\{)[^}]*+}.*+");
+
     /** What follows the colon of a key whose value YAML has taken for a comment. */
     private static final Pattern COMMENT_AS_VALUE = Pattern.compile("[ \\t]++#\\S");
 
@@ -103,6 +106,11 @@ public final class ChangedValues {
             found.addLines(
                     Objects.requireNonNull(CUT_VALUES.get(ConfigTypes.of(version))),
                     "the rest of an unquoted value is read as a comment, so it will not arrive; put the value in quotes");
+        }
+        if (found.secret && !found.isForSpring()) {
+            found.addLines(
+                    EXPRESSION,
+                    "a value contains #{...}. Store delivers it as written, but Spring's @Value would evaluate it as an expression");
         }
         found.dollars();
         return found.causes.entrySet().stream()

@@ -123,6 +123,17 @@ class ChangedValuesTest {
     }
 
     @Test
+    void aSecretThatSpringWouldEvaluateIsReported() {
+        assertThat(warnings("a", "a: b\nk: 'x#{1+1}y'", true))
+                .singleElement()
+                .asString()
+                .contains("line 2", "@Value")
+                .doesNotContain("1+1");
+        assertThat(warnings("a", "k: 'x#{1+1}y'", false)).isEmpty();
+        assertThat(warnings("a", "# see #{x}\nk: 'x}#{y'", true)).isEmpty();
+    }
+
+    @Test
     void aSecretStringKeepsItsSpellingInAnUnquotedPlaceholder() {
         ConfigEntry user = yaml("a: ${g/db:k}", false);
         for (String value : List.of("007", "+4930123", "0x1F", "1.10", "True", "null", "~")) {
