@@ -622,18 +622,22 @@ class RegionDescribeRequest(google.protobuf.message.Message):
 
     NAMESPACE_FIELD_NUMBER: builtins.int
     SELECTION_FIELD_NUMBER: builtins.int
+    CHECK_ONLY_FIELD_NUMBER: builtins.int
     namespace: builtins.str
     """Namespace; empty means "default"."""
     @property
     def selection(self) -> global___RegionSelection: ...
+    check_only: builtins.bool
+    """Only checks the caller's permissions for the selection. The response has no field but its header."""
     def __init__(
         self,
         *,
         namespace: builtins.str = ...,
         selection: global___RegionSelection | None = ...,
+        check_only: builtins.bool = ...,
     ) -> None: ...
     def HasField(self, field_name: typing_extensions.Literal["selection", b"selection"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "selection", b"selection"]) -> None: ...
+    def ClearField(self, field_name: typing_extensions.Literal["check_only", b"check_only", "namespace", b"namespace", "selection", b"selection"]) -> None: ...
 
 global___RegionDescribeRequest = RegionDescribeRequest
 

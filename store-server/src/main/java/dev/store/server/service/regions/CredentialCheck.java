@@ -6,14 +6,19 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.tls.TlsTrouble;
 import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.RegionDescribeRequest;
+import dev.store.api.v1.RegionDescribeResponse;
 import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
+import dev.store.raft.v1.RegionImportRecord;
+import dev.store.server.core.regions.ImportId;
+import dev.store.server.core.regions.RegionView;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +45,7 @@ final class CredentialCheck implements AutoCloseable {
             List<Long> files, long startedNanos, StoreClient client, CompletableFuture<Optional<String>> problem) {}
 
     private final SourceClients sources;
+    private final RegionView regions;
     private final Map<RegionLink, Probe> probes = new ConcurrentHashMap<>();
 
     /** The last result for the current files of each link. It stays while the source does not respond. */
@@ -47,12 +53,15 @@ final class CredentialCheck implements AutoCloseable {
 
     private boolean closed;
 
-    CredentialCheck(SourceClients sources) {
+    CredentialCheck(SourceClients sources, RegionView regions) {
         this.sources = sources;
+        this.regions = regions;
     }
 
     /** Starts the probes that are due, and returns the problems that are known. It reads files. */
-    synchronized List<String> run(Collection<RegionLink> links) {
+    synchronized List<String> run() {
+        List<RegionLink> links =
+                regions.links().values().stream().map(RegionView.Stored::value).toList();
         List.copyOf(probes.keySet()).stream()
                 .filter(link -> !links.contains(link))
                 .forEach(this::drop);
@@ -92,14 +101,33 @@ final class CredentialCheck implements AutoCloseable {
         if (last == null || !last.files.equals(files) || System.nanoTime() - last.startedNanos > PERIOD_NANOS) {
             drop(link);
             StoreClient client = sources.open(link);
-            CompletableFuture<Optional<String>> problem = client.calls()
-                    .repeatable(
-                            AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), WhoAmIResponse::getHeader)
+            CompletableFuture<Optional<String>> problem = ask(client, link)
                     .handle((identity, failure) ->
-                            failure == null ? Optional.of(expiry(link, identity)) : refusal(link, failure));
+                            failure == null ? Optional.of(expiry(link, identity)) : refusal(link, directory, failure));
             probes.put(link, new Probe(files, System.nanoTime(), client, problem));
         }
         return found.getOrDefault(link, "");
+    }
+
+    /** Asks who the credential stands for, and then whether that principal may read each import. */
+    private CompletableFuture<WhoAmIResponse> ask(StoreClient client, RegionLink link) {
+        CompletableFuture<WhoAmIResponse> identity = client.calls()
+                .repeatable(
+                        AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), WhoAmIResponse::getHeader);
+        for (Map.Entry<ImportId, RegionView.Stored<RegionImportRecord>> imported :
+                regions.imports().entrySet()) {
+            if (imported.getKey().region().equals(link.getRegion())) {
+                RegionDescribeRequest request = RegionDescribeRequest.newBuilder()
+                        .setNamespace(imported.getKey().namespace())
+                        .setSelection(imported.getValue().value().getSelection())
+                        .setCheckOnly(true)
+                        .build();
+                identity = identity.thenCompose(known -> client.calls()
+                        .repeatable(RegionsGrpc.getDescribeMethod(), request, RegionDescribeResponse::getHeader)
+                        .thenApply(allowed -> known));
+            }
+        }
+        return identity;
     }
 
     private static String expiry(RegionLink link, WhoAmIResponse identity) {
@@ -110,14 +138,15 @@ final class CredentialCheck implements AutoCloseable {
                         + "; replace it on every member";
     }
 
-    private static Optional<String> refusal(RegionLink link, Throwable failure) {
+    private static Optional<String> refusal(RegionLink link, File directory, Throwable failure) {
         StoreException error = GrpcErrors.fromGrpc(failure);
         String subject = "the link to " + link.getRegion();
-        if (error.code() == ErrorCode.UNAUTHENTICATED) {
-            return Optional.of(subject + " has a credential that the source refuses: " + error.getMessage());
+        String files = "; this member's files are in " + directory;
+        if (error.code() == ErrorCode.UNAUTHENTICATED || error.code() == ErrorCode.PERMISSION_DENIED) {
+            return Optional.of(subject + " has a credential that the source refuses: " + error.getMessage() + files);
         }
         return Optional.ofNullable(TlsTrouble.explain(error))
-                .map(cause -> subject + " fails the TLS handshake with its source: " + cause);
+                .map(cause -> subject + " fails the TLS handshake with its source: " + cause + files);
     }
 
     private void drop(RegionLink link) {

@@ -58,6 +58,11 @@ final class Exports {
 
     CompletableFuture<RegionDescribeResponse> describe(Caller caller, RegionDescribeRequest request) {
         RegionSelection selection = Selections.validated(request.getSelection());
+        if (request.getCheckOnly()) {
+            return context.fresh().thenApply(revision -> RegionDescribeResponse.newBuilder()
+                    .setHeader(context.server().headers().at(revision))
+                    .build());
+        }
         return context.level()
                 .isReached()
                 .thenCompose(reached -> context.fresh())

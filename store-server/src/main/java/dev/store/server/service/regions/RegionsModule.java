@@ -88,7 +88,7 @@ public final class RegionsModule implements ServerModule {
         report = opened;
         imports = new Imports(context, sources);
         server.threads().every(Imports.INTERVAL, "imports", imports::tick);
-        CredentialCheck check = new CredentialCheck(sources);
+        CredentialCheck check = new CredentialCheck(sources, regions);
         credentials = check;
         server.threads().every(CREDENTIAL_CHECK_INTERVAL, "link credentials", () -> {
             if (!regions.links().isEmpty() || !setUpProblems.isEmpty() || check.hasProbes()) {
@@ -150,8 +150,7 @@ public final class RegionsModule implements ServerModule {
     }
 
     private List<String> checkSetUp(CredentialCheck check) {
-        List<String> problems = new ArrayList<>(check.run(
-                regions.links().values().stream().map(RegionView.Stored::value).toList()));
+        List<String> problems = new ArrayList<>(check.run());
         if (regions.own().isEmpty() && !regions.links().isEmpty()) {
             problems.add("the cluster has links to other regions, but cluster.region is not set");
         }

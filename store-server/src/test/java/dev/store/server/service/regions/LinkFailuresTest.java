@@ -299,7 +299,7 @@ class LinkFailuresTest {
     }
 
     @Test
-    void aMemberWithTheWrongCaSaysSoBeforeItHasToCopy() throws IOException {
+    void eachMemberChecksItsOwnRoleAndCa() throws IOException {
         TestCa ca = new TestCa(directory, "ca");
         ca.write("node", "CN=node", List.of("n1.member.store"));
         Path credential = Files.createDirectories(directory.resolve("links/us"));
@@ -315,6 +315,13 @@ class LinkFailuresTest {
             SetLinkRequest.Builder link = Region.link("us", us.door.endpoint());
             link.getLinkBuilder().setCredential("us").setServerName("n1.member.store");
             eu.regions().setLink(link.build());
+            eu.importFrom(us, services("pay"));
+
+            us.access
+                    .role("other", read(AccessKind.ACCESS_KIND_SERVICES, "other"))
+                    .token("second", "other");
+            Files.writeString(credential.resolve("token"), TestAccessControl.secret("second"));
+            awaitProblem(eu, "has a credential that the source refuses");
 
             Files.writeString(
                     credential.resolve("ca.pem"),
