@@ -330,10 +330,12 @@ class CatalogIT {
     void onlyACriticalCheckWithATimeRemovesItsService() {
         String removing = "{'TTL':'1h','Status':'passing','DeregisterCriticalServiceAfter':'1s'}";
         both.register("{'Name':'stays','Checks':[" + removing + ",{'TTL':'1h'}]}");
-        for (String id : List.of("goes", "p1", "p2", "p3")) {
+        List<String> ids = List.of("goes", "p1", "p2", "p3");
+        for (String id : ids) {
             both.register("{'Name':'" + id.replaceAll("[0-9]", "") + "','ID':'" + id + "','Check':" + removing + "}");
-            both.put("agent/check/fail/service:" + id, "");
         }
+        // Protection counts only instances that were healthy at the same time.
+        ids.forEach(id -> both.put("agent/check/fail/service:" + id, ""));
         both.getAll("stays", "goes", "p");
         if (FuzzSettings.isLong()) {
             Await.until(
