@@ -23,8 +23,11 @@ final class KeyFeed extends Feed implements WatchListener {
     static final int MAX_BYTES = 16 << 20;
 
     private final Keys keys;
-    private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     private @Nullable Watch watch;
+    private boolean confirmed;
+
+    /** Completes with the next progress notification. Other watches on the stream can cause one at any time. */
+    private volatile CompletableFuture<Boolean> progress = new CompletableFuture<>();
 
     /** The last complete state. A snapshot that is still arriving is not part of it. */
     @GuardedBy("this")
@@ -54,17 +57,17 @@ final class KeyFeed extends Feed implements WatchListener {
 
     /** The values. The snapshot is the member's own state, so the first call waits until that member has caught up with a majority. */
     SortedMap<String, String> confirmedValues() {
-        if (!confirmed.isDone()) {
+        if (!confirmed) {
             var unused = join(inputs.client()
                     .kv()
                     .linearizable()
                     .range(Op.range(keys).limit(1).keysOnly()));
+            progress = new CompletableFuture<>();
             Objects.requireNonNull(watch).requestProgress();
             long millis = inputs.timeout().toMillis();
-            if (!confirmed
-                    .copy()
-                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                    .join()) {
+            confirmed = progress.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                    .join();
+            if (!confirmed) {
                 throw new StoreException(
                         ErrorCode.DEADLINE_EXCEEDED, "no member confirmed the keys within " + millis + " ms");
             }
@@ -76,7 +79,7 @@ final class KeyFeed extends Feed implements WatchListener {
 
     @Override
     public void onProgress(long revision) {
-        confirmed.complete(true);
+        progress.complete(true);
     }
 
     @Override
