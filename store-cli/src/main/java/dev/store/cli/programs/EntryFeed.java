@@ -53,6 +53,9 @@ final class EntryFeed extends Feed {
     /** The rejection that the rollout status shows; null if there is none. */
     private @Nullable ConfigAck rejected;
 
+    /** Whether a majority has agreed with a delivery. Until then, deliveries may be of any age. The client's threads write it. */
+    private volatile boolean confirmed;
+
     EntryFeed(Inputs inputs, String name) {
         super(inputs, "entry " + name);
         this.name = name;
@@ -143,7 +146,17 @@ final class EntryFeed extends Feed {
                                         ? CompletableFuture.completedFuture(!read.resolves())
                                         : CompletableFuture.failedFuture(failure);
                             default -> CompletableFuture.failedFuture(failure);
-                        });
+                        })
+                .thenApply(agrees -> {
+                    if (agrees) {
+                        confirmed = true;
+                    }
+                    return agrees;
+                });
+    }
+
+    boolean isConfirmed() {
+        return confirmed;
     }
 
     /** Each read of a secret is audited, so this reads content only to resolve it. */

@@ -89,6 +89,14 @@ abstract class Feed implements AutoCloseable {
         }
     }
 
+    /** The error for a subscription whose member is behind the majority, for example because it is cut off. */
+    final StoreException lagging() {
+        return new StoreException(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "the member that sends " + description + " did not catch up with the majority within "
+                        + inputs.timeout().toMillis() + " ms");
+    }
+
     /** Waits for a request about this input. */
     final <T> T join(CompletableFuture<T> request) {
         try {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Entry;
 import dev.store.api.client.Keys;
 import dev.store.api.client.Op;
+import dev.store.api.client.RangeOp;
 import dev.store.api.client.Watch;
 import dev.store.api.client.WatchEvent;
 import dev.store.api.client.WatchEvents;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class KeyFeed extends Feed implements WatchListener {
     static final int MAX_BYTES = 16 << 20;
 
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Keys keys;
     private @Nullable Watch watch;
     private boolean confirmed;
 
-    /** Completes with the next progress notification. Other watches on the stream can cause one at any time. */
-    private volatile CompletableFuture<Boolean> progress = new CompletableFuture<>();
+    /** A revision whose changes {@link #complete} has. */
+    @GuardedBy("this")
+    private long reached;
 
     /** The last complete state. A snapshot that is still arriving is not part of it. */
     @GuardedBy("this")
@@ -55,31 +58,43 @@ final class KeyFeed extends Feed implements WatchListener {
                 .start(this);
     }
 
-    /** The values. The snapshot is the member's own state, so the first call waits until that member has caught up with a majority. */
+    /** The values. A snapshot is one member's state, so the first call waits until the watch has caught up with a majority. */
     SortedMap<String, String> confirmedValues() {
         if (!confirmed) {
-            var unused = join(inputs.client()
-                    .kv()
-                    .linearizable()
-                    .range(Op.range(keys).limit(1).keysOnly()));
-            progress = new CompletableFuture<>();
-            Objects.requireNonNull(watch).requestProgress();
-            long millis = inputs.timeout().toMillis();
-            confirmed = progress.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                    .join();
-            if (!confirmed) {
-                throw new StoreException(
-                        ErrorCode.DEADLINE_EXCEEDED, "no member confirmed the keys within " + millis + " ms");
-            }
+            RangeOp read = Op.range(keys).limit(1).keysOnly();
+            awaitRevision(join(inputs.client().kv().linearizable().range(read))
+                    .header()
+                    .revision());
+            confirmed = true;
         }
         synchronized (this) {
             return new TreeMap<>(complete);
         }
     }
 
+    private synchronized void awaitRevision(long wanted) {
+        long deadline = System.nanoTime() + inputs.timeout().toNanos();
+        long nextRequest = System.nanoTime();
+        try {
+            for (long now = nextRequest; reached < wanted && now - deadline < 0; now = System.nanoTime()) {
+                if (now - nextRequest >= 0) {
+                    Objects.requireNonNull(watch).requestProgress();
+                    nextRequest = now + PROGRESS_INTERVAL_NANOS;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, nextRequest - now);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (reached < wanted) {
+            throw lagging();
+        }
+    }
+
     @Override
-    public void onProgress(long revision) {
-        progress.complete(true);
+    public synchronized void onProgress(long revision) {
+        reached = revision;
+        notifyAll();
     }
 
     @Override
@@ -96,6 +111,7 @@ final class KeyFeed extends Feed implements WatchListener {
     @Override
     public synchronized void onSnapshotComplete(long revision) {
         complete = current;
+        onProgress(revision);
         if (!hasEnded()) {
             delivered();
         }

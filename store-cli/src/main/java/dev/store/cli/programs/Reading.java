@@ -125,6 +125,11 @@ final class Reading {
         return versions;
     }
 
+    /** An entry that was read, and whose subscription may be on a lagging member. */
+    Optional<EntryFeed> unconfirmed() {
+        return versions().keySet().stream().filter(feed -> !feed.isConfirmed()).findAny();
+    }
+
     /** Asks the cluster whether the versions that were read are still this instance's targets. */
     boolean isCurrent() {
         Map<EntryFeed, CompletableFuture<Boolean>> current = new HashMap<>();
@@ -133,7 +138,11 @@ final class Reading {
                 current.put(feed, feed.isCurrent(snapshot));
             }
         });
-        return current.entrySet().stream().allMatch(asked -> asked.getKey().join(asked.getValue()));
+        // Waits for all answers, because each can confirm its feed.
+        List<Boolean> answers = current.entrySet().stream()
+                .map(asked -> asked.getKey().join(asked.getValue()))
+                .toList();
+        return !answers.contains(false);
     }
 
     /** Whether an abort or a rollback has arrived for a version that was read. */

@@ -2,6 +2,7 @@ package dev.store.cli.programs;
 
 import dev.store.api.error.StoreException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ final class Updater<T> {
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How often a reading is repeated while entries change. Then it is used anyway, so that updates cannot starve. */
+    /** How often a reading is repeated while entries change. Then it may mix publications, so that updates cannot starve. */
     private static final int READINGS = 10;
 
     private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -61,12 +62,17 @@ final class Updater<T> {
      */
     void update() throws InterruptedException {
         retryNanos = Math.min(Math.max(FIRST_RETRY_NANOS, 2 * retryNanos), LAST_RETRY_NANOS);
+        long deadline = System.nanoTime() + inputs.timeout().toNanos();
         for (int attempt = 1; ; attempt++) {
             Reading reading = new Reading(inputs, secretInEffect);
             try {
-                if (apply(reading, attempt == READINGS)) {
+                if (apply(reading, attempt >= READINGS)) {
                     retryNanos = 0;
                     return;
+                }
+                Optional<EntryFeed> unconfirmed = reading.unconfirmed();
+                if (unconfirmed.isPresent() && attempt >= READINGS && System.nanoTime() - deadline >= 0) {
+                    throw unconfirmed.get().lagging();
                 }
             } catch (Rejection e) {
                 reading.reject(e);
@@ -80,17 +86,17 @@ final class Updater<T> {
     }
 
     /** Returns false, and changes nothing, if the reading is outdated. */
-    private boolean apply(Reading reading, boolean lastAttempt) throws InterruptedException {
+    private boolean apply(Reading reading, boolean mayMix) throws InterruptedException {
         T state;
         try {
             state = destination.compute(reading);
         } catch (Rejection e) {
-            if (isConsistent(reading) || lastAttempt) {
+            if (isUsable(reading, mayMix)) {
                 throw e;
             }
             return false;
         }
-        if (!isConsistent(reading) && !lastAttempt) {
+        if (!isUsable(reading, mayMix)) {
             return false;
         }
         if (destination.apply(state, reading.secret())) {
@@ -105,11 +111,11 @@ final class Updater<T> {
      * Asks the cluster whether it still has the versions that were read, if that is in doubt. Each entry arrives separately, so a
      * reading can hold half of a publication. And a subscription starts with old versions if its member is without a majority.
      */
-    private boolean isConsistent(Reading reading) {
+    private boolean isUsable(Reading reading, boolean mayMix) {
         Map<EntryFeed, EntryFeed.Delivery> versions = reading.versions();
-        boolean inDoubt = versions.size() > 1 || !consistent.keySet().containsAll(versions.keySet());
-        if (inDoubt && !versions.equals(consistent) && !reading.isCurrent()) {
-            return false;
+        boolean inDoubt = reading.unconfirmed().isPresent() || (versions.size() > 1 && !versions.equals(consistent));
+        if (inDoubt && !reading.isCurrent()) {
+            return mayMix && reading.unconfirmed().isEmpty();
         }
         consistent = versions;
         return true;

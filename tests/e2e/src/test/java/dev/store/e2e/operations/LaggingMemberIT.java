@@ -1,8 +1,11 @@
 package dev.store.e2e.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.store.harness.Cluster;
+import dev.store.harness.ClusterSpec;
+import dev.store.harness.FaultProxy;
 import dev.store.harness.Node;
 import dev.store.harness.StoreCommand;
 import java.io.IOException;
@@ -52,6 +55,37 @@ class LaggingMemberIT {
             assertThat(succeed(store, EXEC + " --timeout 3s --cache-dir cache -- printenv MODE")
                             .lines())
                     .contains("new");
+        }
+    }
+
+    /** The subscriptions start on the member that is cut off, but the majority can answer reads. */
+    @Test
+    void aStartWaitsForTheValuesOfTheMajority() throws IOException {
+        Files.writeString(directory.resolve("key.ftl"), "${key(\"mode\")}");
+        try (Cluster cluster =
+                Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, true, List.of(), null))) {
+            StoreCommand store = cluster.command(directory);
+            Node lagging = cluster.followers().get(0);
+            write(store, "old");
+            cluster.awaitRevision(lagging, cluster.revision(), WAIT);
+            lagging.kill();
+            write(store, "new");
+            lagging.proxies().forEach(FaultProxy::refuse);
+            lagging.start();
+            String alone = "STORE_ENDPOINTS=" + lagging.clientEndpoint();
+            assertThat(succeed(store, "until " + alone + " bin/store get mode --serializable; do :; done"))
+                    .endsWith("old\n");
+
+            // With this timeout, a read tries the next member before the subscription does. Only exit code 3 is
+            // repeated.
+            String script = "export " + alone + "," + cluster.leader().clientEndpoint() + " STORE_TIMEOUT=4s\n"
+                    + "retry() { until \"$@\"; do [ $? = 3 ] || return; done; }\n"
+                    + "retry " + ENTRY + " & retry " + KEY + " & retry " + EXEC + " -- printenv MODE > variable; wait";
+            succeed(store, script);
+
+            assertThat(List.of("entry", "key", "variable"))
+                    .map(name -> contentOf(directory.resolve(name).toFile()).strip())
+                    .containsExactly("mode: new", "new", "new");
         }
     }
 
