@@ -6,7 +6,6 @@ import dev.store.api.error.StoreException;
 import dev.store.api.tls.TlsTrouble;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.nio.channels.ClosedChannelException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +44,7 @@ final class StatusTranslator {
                     case CONNECTION_LOST, UNREACHABLE, DEADLINE_EXCEEDED -> error.code();
                     // A member that is shut down forcibly resets its streams with CANCEL; the caller did not cancel.
                     case CANCELED -> ErrorCode.CONNECTION_LOST;
-                    // Netty throws this if the connection closes while the request is being written.
-                    default -> status.getCause() instanceof ClosedChannelException ? ErrorCode.CONNECTION_LOST : null;
+                    default -> null;
                 };
         if (code == null) {
             return error;

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
+import java.nio.channels.ClosedChannelException;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -105,7 +106,9 @@ public final class GrpcErrors {
             case PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
             case RESOURCE_EXHAUSTED -> ErrorCode.TOO_LARGE;
             case UNAVAILABLE -> neverSent(status) ? ErrorCode.UNREACHABLE : ErrorCode.CONNECTION_LOST;
-            default -> ErrorCode.INTERNAL;
+            // Netty reports UNKNOWN if the connection closes while the request is being written.
+            default ->
+                status.getCause() instanceof ClosedChannelException ? ErrorCode.CONNECTION_LOST : ErrorCode.INTERNAL;
         };
     }
 

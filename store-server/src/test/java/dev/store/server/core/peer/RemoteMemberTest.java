@@ -24,9 +24,21 @@ import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.PeerSettings;
 import dev.store.server.testing.EventLoops;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.Status;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +169,25 @@ class RemoteMemberTest {
     }
 
     @Test
+    void aConnectionThatClosesWhileTheRequestIsWrittenIsLost() {
+        ManagedChannel channel = Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+                .intercept(new ClosedDuringWrite())
+                .build();
+        RemoteMember.Connection connection =
+                new RemoteMember.Connection(channel, loops.group().next());
+        try {
+            MemberCalls remote =
+                    new RemoteMember(endpoint, connection, connection, new ClusterGuard(CLUSTER, "n1"), TIMEOUT);
+
+            assertThat(failure(remote.propose(Command.getDefaultInstance())).code())
+                    .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+            assertThat(failure(remote.readIndex(ASKER)).code()).isEqualTo(ErrorCode.UNREACHABLE);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
     void aMemberOfAnotherClusterIsRefused() {
         try (GrpcMembers strangers =
                 new GrpcMembers(loops.group(), new ClusterGuard(OTHER_CLUSTER, "n1"), TIMEOUT, null)) {
@@ -183,6 +214,22 @@ class RemoteMemberTest {
     private static StoreException failure(CompletableFuture<?> call) {
         assertThatThrownBy(call::join).isNotNull();
         return GrpcErrors.fromGrpc(call.handle((respond, failure) -> failure).join());
+    }
+
+    /** Ends each call with the status that grpc-netty reports if a write is the first to notice a closed connection. */
+    private static final class ClosedDuringWrite implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new ClientInterceptors.CheckedForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                protected void checkedStart(Listener<R> listener, Metadata headers) {
+                    throw Status.UNKNOWN
+                            .withDescription("channel closed")
+                            .withCause(new ClosedChannelException())
+                            .asRuntimeException();
+                }
+            };
+        }
     }
 
     /** A fake member whose responses the test sets. */
