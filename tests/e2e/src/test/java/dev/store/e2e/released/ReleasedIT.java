@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +51,7 @@ class ReleasedIT {
     void aDataDirectoryOpensCompletelyAndCommandsGiveTheSameOutput(Release release) throws Exception {
         Map<String, String> settings = ZooKeeperRecords.settings(ProductionRecords.SETTINGS);
         // A sweep of the retention would change the revision that the commands print.
-        settings.put("history.check-interval", "1h");
+        settings.put("history.check-interval", intervalWithLatestCheck());
         try (Cluster cluster = Cluster.create(1, settings)) {
             Node node = cluster.nodes().get(0);
             unzip(release.data(), node.data());
@@ -75,6 +78,16 @@ class ReleasedIT {
                 store.succeed("lease revoke 4711");
             }
         }
+    }
+
+    /** A job runs at the multiples of its interval on the machine's monotonic clock, so any fixed interval could end during a test. */
+    private static String intervalWithLatestCheck() {
+        long nowMinutes = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        return IntStream.rangeClosed(30, 60)
+                        .boxed()
+                        .max(Comparator.comparingInt(minutes -> minutes - Math.floorMod(nowMinutes, minutes)))
+                        .orElseThrow()
+                + "m";
     }
 
     /** The stored token and password still authenticate, and the stored roles allow what they did and no more. */
