@@ -228,6 +228,12 @@ public interface Replica extends AutoCloseable {
      */
     History history();
 
+    /**
+     * The newest applied timestamp that does not come from this process's wall clock, in ms since 1970. If this process began the log, it
+     * starts as the timestamp of the first entry. It is 0 for an empty log, and fails with {@code NOT_READY} while no state is open.
+     */
+    long independentTimeMs();
+
     /** Completes when the compacted versions up to this revision have been removed from this member's files. */
     CompletableFuture<Void> awaitPhysicalCompaction(long revision);
 

@@ -37,6 +37,7 @@ public final class ScriptedReplica implements Replica {
     private MemberRole role = MemberRole.MEMBER_ROLE_LEADER;
     private long revision = 1;
     private boolean ready = true;
+    private long independentTimeMs;
     private @Nullable History history;
     private CompletableFuture<CommandResult> nextResult =
             CompletableFuture.completedFuture(CommandResult.getDefaultInstance());
@@ -73,6 +74,10 @@ public final class ScriptedReplica implements Replica {
         this.history = history;
     }
 
+    public void setIndependentTimeMs(long timeMs) {
+        this.independentTimeMs = timeMs;
+    }
+
     public void setReady(boolean ready) {
         this.ready = ready;
     }
@@ -103,6 +108,11 @@ public final class ScriptedReplica implements Replica {
     @Override
     public boolean isLeader() {
         return false;
+    }
+
+    @Override
+    public long independentTimeMs() {
+        return independentTimeMs;
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class Proposer implements AutoCloseable {
     private final ReplicaOptions.Batching limits;
     private final Duration timeout;
     private final Clock clock;
-    private final LongSupplier appliedWallTimeMs;
+    private final Timestamps timestamps;
     private final LongSupplier leaseTimeMs;
     private final Leadership leadership;
     private final Submitter submitter;
@@ -65,7 +65,6 @@ public final class Proposer implements AutoCloseable {
     private boolean timerRests;
     private long queuedBytes;
     private boolean closed;
-    private long lastWallTimeMs;
     private final Thread thread;
     private volatile @Nullable WriteTraceListener traceListener;
 
@@ -97,7 +96,7 @@ public final class Proposer implements AutoCloseable {
         this.limits = limits;
         this.timeout = timeout;
         this.clock = wiring.clock();
-        this.appliedWallTimeMs = wiring.appliedWallTimeMs();
+        this.timestamps = new Timestamps(wiring.appliedWallTimeMs());
         this.leaseTimeMs = wiring.leaseTimeMs();
         this.leadership = wiring.leadership();
         this.submitter = wiring.submitter();
@@ -116,6 +115,11 @@ public final class Proposer implements AutoCloseable {
     /** Sets the listener for the timings of traced writes. */
     public void trace(WriteTraceListener observer) {
         traceListener = observer;
+    }
+
+    /** See {@link dev.store.raft.Replica#independentTimeMs}. */
+    public long independentTimeMs() {
+        return timestamps.independentMs();
     }
 
     /** Queues a command. */
@@ -288,12 +292,12 @@ public final class Proposer implements AutoCloseable {
 
     private void submit(List<PendingBatch.Waiting> taken, Leadership.Term term) {
         long clockMs = clock.millis();
-        lastWallTimeMs = Math.max(Math.max(lastWallTimeMs, appliedWallTimeMs.getAsLong()), clockMs);
+        long wallTimeMs = timestamps.next(clockMs);
         LogBatch.Builder builder = LogBatch.newBuilder()
-                .setWallTimeMs(lastWallTimeMs)
+                .setWallTimeMs(wallTimeMs)
                 .setLeaseTimeMs(leaseTimeMs.getAsLong())
                 .setLeaseTerm(term.number());
-        if (clockMs != lastWallTimeMs) {
+        if (clockMs != wallTimeMs) {
             builder.setClockMs(clockMs);
         }
         beginning.accept(builder);

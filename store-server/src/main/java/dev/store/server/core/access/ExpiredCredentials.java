@@ -44,7 +44,7 @@ public final class ExpiredCredentials {
     private final Replica replica;
     private final int keptTokens;
     private final ObjLongConsumer<String> tokenDeleted;
-    private final TrustedClock clock = new TrustedClock();
+    private final TrustedClock clock;
 
     /**
      * Creates the job.
@@ -57,6 +57,7 @@ public final class ExpiredCredentials {
         this.replica = replica;
         this.keptTokens = keptTokens;
         this.tokenDeleted = tokenDeleted;
+        this.clock = new TrustedClock(replica);
     }
 
     /**
@@ -64,13 +65,11 @@ public final class ExpiredCredentials {
      * confirms it. One thread calls it. A failure is logged, not returned.
      */
     public CompletableFuture<?> run(long wallTimeMs, long nanos) {
-        long newestMs = replica.info().ready() ? TrustedClock.newestMs(replica.history()) : 0;
-        if (newestMs == 0) {
+        if (!replica.info().ready()) {
             return CompletableFuture.completedFuture(null);
         }
-        boolean leads = replica.isLeader();
-        long nowMs = Math.min(wallTimeMs, clock.advance(newestMs, leads, nanos));
-        return leads ? deleteExpiredAt(nowMs - GRACE.toMillis()) : CompletableFuture.completedFuture(null);
+        long nowMs = Math.min(wallTimeMs, clock.advance(nanos));
+        return replica.isLeader() ? deleteExpiredAt(nowMs - GRACE.toMillis()) : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<?> deleteExpiredAt(long cutoffMs) {

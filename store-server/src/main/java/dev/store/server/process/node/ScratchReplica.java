@@ -174,6 +174,11 @@ final class ScratchReplica implements Replica, WatchSource, AppliedListener {
     }
 
     @Override
+    public long independentTimeMs() {
+        return 0;
+    }
+
+    @Override
     public CompletableFuture<Void> awaitPhysicalCompaction(long revision) {
         return keyspace.awaitPhysicalCompaction(revision);
     }

@@ -28,7 +28,7 @@ public final class RetentionJob {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-retention"));
 
     // Used only by the timer thread.
-    private final TrustedClock clock = new TrustedClock();
+    private final TrustedClock clock;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     private volatile long dueNanos;
@@ -37,20 +37,16 @@ public final class RetentionJob {
         this.replica = replica;
         this.nanoTime = nanoTime;
         this.wallTimeMs = wallTimeMs;
+        this.clock = new TrustedClock(replica);
         this.dueNanos = nanoTime.getAsLong();
     }
 
     /** Starts a sweep if one is due. Followers track the time too, because they may become the leader. */
     public void tick() {
         try {
-            long newestMs = TrustedClock.newestMs(replica.history());
-            if (newestMs == 0) {
-                return;
-            }
             long nanos = nanoTime.getAsLong();
-            boolean leads = replica.isLeader();
-            long nowMs = Math.min(wallTimeMs.getAsLong(), clock.advance(newestMs, leads, nanos));
-            if (leads && isIdle() && nanos - dueNanos >= 0) {
+            long nowMs = Math.min(wallTimeMs.getAsLong(), clock.advance(nanos));
+            if (replica.isLeader() && isIdle() && nanos - dueNanos >= 0) {
                 running = CompletableFuture.runAsync(() -> sweep(nowMs, nanos), thread);
             }
         } catch (StoreException e) {

@@ -1,5 +1,6 @@
 package dev.store.server.service.maintenance.compaction;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.MemberRole;
@@ -7,6 +8,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.Compact;
 import dev.store.server.core.records.TrustedClock;
@@ -33,12 +35,15 @@ public final class AutoCompaction {
     /** The tolerated clock skew between members. A larger difference means that one clock is wrong. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
+    private static final KeyRange EVERYTHING =
+            new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
+
     private final Replica replica;
     private final LongSupplier nanoTime;
     private final LongSupplier wallTimeMs;
     private final RetentionPlan plan;
     private final RevisionTimeline timeline;
-    private final TrustedClock trustedClock = new TrustedClock();
+    private final TrustedClock trustedClock;
     private volatile long proposed;
     /** Whether a future timestamp has been logged. Used only by the job's thread. */
     private boolean futureTimestampLogged;
@@ -55,6 +60,7 @@ public final class AutoCompaction {
         this.wallTimeMs = wallTimeMs;
         this.plan = new RetentionPlan(settings.keepTime(), settings.keepRevisions());
         this.timeline = new RevisionTimeline(settings.keepTime());
+        this.trustedClock = new TrustedClock(replica);
     }
 
     /** Runs one check. One thread calls it at the configured interval. */
@@ -66,10 +72,9 @@ public final class AutoCompaction {
             // Followers track time too, because this member may become the leader.
             History history = replica.history();
             long nanos = nanoTime.getAsLong();
-            long newestMs = TrustedClock.newestMs(history);
             long seenOld = timeline.observe(history.currentRevision(), nanos);
-            long creditedMs = trustedClock.advance(newestMs, leads, nanos);
-            warnIfAhead(info, newestMs);
+            long creditedMs = trustedClock.advance(nanos);
+            warnIfAhead(info, newestMs(history));
             if (!leads) {
                 return;
             }
@@ -81,6 +86,15 @@ public final class AutoCompaction {
         if (target > proposed) {
             propose(info, target);
         }
+    }
+
+    /** The timestamp of the newest revision; 0 if there is none. */
+    private static long newestMs(History history) {
+        long newest = history.currentRevision();
+        return history.read(newest, newest, EVERYTHING, 1, false).revisions().stream()
+                .mapToLong(revision -> revision.events().get(0).atMs())
+                .findFirst()
+                .orElse(0);
     }
 
     /** Warns about a future timestamp. Only members with a correct clock can notice it. */

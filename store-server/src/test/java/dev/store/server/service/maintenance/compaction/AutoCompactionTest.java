@@ -42,8 +42,8 @@ class AutoCompactionTest {
 
     @Test
     void theLeaderProposesEachCompactionOnce() {
-        long old = keyspace.putAt(wallMs - HOUR);
-        keyspace.putAt(wallMs);
+        long old = inherit(wallMs - HOUR);
+        inherit(wallMs);
         AutoCompaction job = started();
 
         job.run();
@@ -54,8 +54,8 @@ class AutoCompactionTest {
 
     @Test
     void ageSurvivesARestart() {
-        long old = keyspace.putAt(wallMs - 5 * HOUR);
-        keyspace.putAt(wallMs - HOUR / 2);
+        long old = inherit(wallMs - 5 * HOUR);
+        inherit(wallMs - HOUR / 2);
         keyspace.restart();
         replica.setHistory(keyspace.history());
 
@@ -67,8 +67,8 @@ class AutoCompactionTest {
 
     @Test
     void aFollowerProposesNothingUntilItLeads() {
-        long old = keyspace.putAt(wallMs - 2 * HOUR);
-        keyspace.putAt(wallMs);
+        long old = inherit(wallMs - 2 * HOUR);
+        inherit(wallMs);
         replica.setRole(MemberRole.MEMBER_ROLE_FOLLOWER);
         AutoCompaction job = started();
         job.run();
@@ -82,7 +82,7 @@ class AutoCompactionTest {
 
     @Test
     void aWallClockThatJumpsForwardMakesNothingOld() {
-        long young = keyspace.putAt(wallMs);
+        long young = inherit(wallMs);
         AutoCompaction job = started();
         job.run();
 
@@ -110,11 +110,10 @@ class AutoCompactionTest {
 
     @Test
     void aProcessThatStartsWithAClockAheadCompactsNothingEarly() {
-        long young = keyspace.putAt(wallMs - HOUR / 2);
+        inherit(wallMs - HOUR / 2);
         wallMs += 30 * 24 * HOUR;
+        long own = keyspace.putAt(wallMs);
         AutoCompaction job = started();
-        job.run();
-        keyspace.putAt(wallMs);
         job.run();
         pass(Duration.ofMinutes(29));
         job.run();
@@ -122,7 +121,7 @@ class AutoCompactionTest {
 
         pass(Duration.ofMinutes(31));
         job.run();
-        assertThat(compactions()).containsExactly(young);
+        assertThat(compactions()).containsExactly(own);
     }
 
     @Test
@@ -130,8 +129,8 @@ class AutoCompactionTest {
         replica.setRole(MemberRole.MEMBER_ROLE_FOLLOWER);
         AutoCompaction job = started();
         job.run();
-        long old = keyspace.putAt(wallMs - 5 * HOUR);
-        keyspace.putAt(wallMs);
+        long old = inherit(wallMs - 5 * HOUR);
+        inherit(wallMs);
         job.run();
 
         replica.setRole(MemberRole.MEMBER_ROLE_LEADER);
@@ -142,7 +141,7 @@ class AutoCompactionTest {
 
     @Test
     void aClockThatWasAMonthAheadOnceDoesNotKeepHistoryForAMonth() {
-        long ahead = keyspace.putAt(wallMs + 30 * 24 * HOUR);
+        long ahead = inherit(wallMs + 30 * 24 * HOUR);
         AutoCompaction job = started();
         job.run();
         // Revision timestamps never decrease.
@@ -162,8 +161,8 @@ class AutoCompactionTest {
 
     @Test
     void aProposalThatFailedIsMadeAgain() {
-        keyspace.putAt(wallMs - 2 * HOUR);
-        keyspace.putAt(wallMs);
+        inherit(wallMs - 2 * HOUR);
+        inherit(wallMs);
         AutoCompaction job = started();
         replica.setNextResult(
                 CompletableFuture.failedFuture(new StoreException(ErrorCode.OUTCOME_UNKNOWN, "leadership lost")));
@@ -174,6 +173,12 @@ class AutoCompactionTest {
         job.run();
 
         assertThat(replica.proposed()).hasSize(2);
+    }
+
+    /** Writes a revision as another member or an earlier process would. */
+    private long inherit(long atMs) {
+        replica.setIndependentTimeMs(atMs);
+        return keyspace.putAt(atMs);
     }
 
     private AutoCompaction started() {
