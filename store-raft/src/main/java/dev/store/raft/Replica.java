@@ -229,8 +229,8 @@ public interface Replica extends AutoCloseable {
     History history();
 
     /**
-     * The newest applied timestamp that does not come from this process's wall clock, in ms since 1970. If this process began the log, it
-     * starts as the timestamp of the first entry. It is 0 for an empty log, and fails with {@code NOT_READY} while no state is open.
+     * The newest applied timestamp that this replica has not written since it started, in ms since 1970. If it began the log, the
+     * timestamp of the first entry counts too. It is 0 for an empty log, and fails with {@code NOT_READY} while no state is open.
      */
     long independentTimeMs();
 

@@ -44,6 +44,17 @@ class TimestampsTest {
     }
 
     @Test
+    void aFirstEntryThatWasNeverCommittedDoesNotCount() {
+        timestamps.next(9_000);
+        assertThat(timestamps.independentMs()).isZero();
+
+        appliedMs = 100;
+        appliedMs = timestamps.next(9_001);
+
+        assertThat(timestamps.independentMs()).isEqualTo(100);
+    }
+
+    @Test
     void aNewClusterCountsFromItsFirstEntry() {
         assertThat(timestamps.independentMs()).isZero();
 
