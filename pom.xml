@@ -38,7 +38,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -48,22 +48,19 @@
     <lint.phase>none</lint.phase>
 
     <!-- Runtime libraries. -->
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- One version for all Netty modules, and no older than grpc-netty and Armeria ask for. -->
     <netty.version>4.2.22.Final</netty.version>
-    <armeria.version>1.40.0</armeria.version>
+    <armeria.version>1.44.0</armeria.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- The newest published OkHttp transport. It runs on the gRPC core of grpc.version. -->
-    <grpc.okhttp.version>1.82.2</grpc.okhttp.version>
-    <!-- The newest code generator published as a binary; its output runs on grpc.version. -->
-    <grpc.codegen.version>1.83.0</grpc.codegen.version>
+    <grpc.okhttp.version>1.84.0</grpc.okhttp.version>
     <!-- protoc and protobuf-java always have the same version. -->
     <protobuf.version>4.37.1</protobuf.version>
-    <guava.version>33.6.0-android</guava.version>
-    <googleapis.protos.version>2.81.0</googleapis.protos.version>
-    <!-- The version that grpc.okhttp.version was built with. -->
-    <okio.version>3.4.0</okio.version>
+    <guava.version>33.8.0-android</guava.version>
+    <googleapis.protos.version>2.85.0</googleapis.protos.version>
+    <okio.version>3.19.0</okio.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <freemarker.version>2.3.35</freemarker.version>
@@ -79,18 +76,18 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <diff.version>4.18</diff.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jwt.version>10.11.1</jwt.version>
+    <jwt.version>10.11.2</jwt.version>
     <tink.version>1.24.0</tink.version>
     <s3-client.version>0.1.24</s3-client.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
-    <oidc.version>11.39</oidc.version>
-    <prometheus.version>1.5.0</prometheus.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <oidc.version>11.39.1</oidc.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Each Spring Cloud release supports certain Spring Boot releases: change them together. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Test and benchmark libraries. -->
     <!-- The OTLP messages that a trace collector receives. -->
@@ -99,18 +96,18 @@
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <metrics.version>4.2.40</metrics.version>
     <envoy-api.version>1.0.49</envoy-api.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
 
-    <!-- Static analysis. Error Prone 2.42.0 and Checkstyle 12 are the last versions that run on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.2</nullaway.version>
-    <palantir.version>2.80.0</palantir.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <!-- Static analysis. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <palantir.version>2.103.0</palantir.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <japicmp.version>1.1.0</japicmp.version>
 
     <!-- The root of the checkout, whichever module is being built. -->
     <root>${maven.multiModuleProjectDirectory}</root>
@@ -120,15 +117,15 @@
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
     <test.heap>-Xms1g -Xmx1g</test.heap>
-    <!-- Flags that only newer JDKs accept. A profile below sets them. -->
-    <test.jvm.newer/>
+    <!-- Netty, protobuf and RocksDB use native access and sun.misc.Unsafe, about which the JVM would print warnings. -->
+    <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>
     <!-- Huge pages save CPU time. Where they are not available, the JVM ignores the request silently. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
     <!-- A test JVM loads up to 30,000 classes. Bytecode verification is left to the processes that the tests start. -->
     <test.jvm.classes>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288</test.jvm.classes>
     <!-- Tests are too short for the optimizing compiler (C2) to repay the CPU time that it takes from them. -->
     <!-- With no dead space in the old generation, tests can measure the heap. Test key stores need no slow password hash. -->
-    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${test.jvm.classes} -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.newer}</test.jvm>
+    <test.jvm>${test.heap} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dkeystore.pkcs12.keyPbeIterationCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${test.jvm.classes} -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm.pages} ${test.jvm.access}</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -223,7 +220,7 @@
         <!-- The server and the command line bundle the same version, which is the one that the SBOM names. -->
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>${errorprone.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.api.grpc</groupId>
@@ -528,7 +525,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.10.4</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -538,22 +535,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <skipIfEmpty>true</skipIfEmpty>
           </configuration>
@@ -561,7 +558,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <executions>
             <execution>
               <id>default-testCompile</id>
@@ -577,7 +574,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
             <useModulePath>false</useModulePath>
@@ -607,7 +604,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
             <useModulePath>false</useModulePath>
@@ -632,23 +629,22 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- The last release series that runs on Maven 3.8. -->
-          <version>2.13.0</version>
+          <version>5.1.14</version>
           <configuration>
             <sourceDirectories>
               <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
             </sourceDirectories>
             <failOnMissingSources>false</failOnMissingSources>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <!-- Include the .proto files in the jar, so that dependent modules can import them. -->
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${grpc.codegen.version}</version>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+                <version>${grpc.version}</version>
+              </plugin>
+            </plugins>
           </configuration>
           <executions>
             <execution>
@@ -661,7 +657,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -675,7 +671,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -686,12 +682,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Building Store needs JDK 17 or newer; set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>Building Store needs JDK 25 or newer; set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>Building Store needs Maven 3.8 or newer.</message>
+                  <version>[3.10,)</version>
+                  <message>Building Store needs Maven 3.10 or newer.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -715,7 +711,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -863,16 +859,6 @@
       </activation>
       <properties>
         <skipTests>true</skipTests>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jvm.newer>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.newer>
       </properties>
     </profile>
   </profiles>

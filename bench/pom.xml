@@ -94,7 +94,7 @@
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
-      <version>4.0.2</version>
+      <version>4.10.5</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

@@ -14,16 +14,6 @@
   <name>store-api</name>
   <description>The public API: the protocol definitions and the Java client</description>
 
-  <properties>
-    <!-- The oldest versions that applications may use; see docs/reference/versions.md. The dependencies below are the
-         current ones, which an application gets unless it pins others. -->
-    <protobuf.oldest.version>3.25.0</protobuf.oldest.version>
-    <grpc.oldest.version>1.60.0</grpc.oldest.version>
-    <!-- Applications that pin Netty 4.1.118 cannot load grpc-netty 1.86. Store's own programs use the parent's version. -->
-    <grpc.version>1.85.1</grpc.version>
-    <oldest.directory>${project.build.directory}/oldest-supported</oldest.directory>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -33,8 +23,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
-    <!-- Also brings com.google.rpc (proto-google-common-protos), in a version that runs on protobuf 3.25. A direct
-         dependency on that library would bring a version that needs protobuf 4. -->
+    <!-- Also brings com.google.rpc (proto-google-common-protos), in a version that runs on the protobuf of Spring Boot. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -84,61 +73,10 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- Generated code runs on newer protobuf runtimes, but never on older ones. -->
-          <protocVersion>${protobuf.oldest.version}</protocVersion>
+          <!-- The version that Spring Boot pins, because generated code refuses a runtime that is older than its protoc. -->
+          <protoc>4.36.2</protoc>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>oldest-supported</id>
-            <phase>generate-sources</phase>
-            <goals>
-              <goal>copy</goal>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.protobuf</groupId>
-                  <artifactId>protobuf-java</artifactId>
-                  <version>${protobuf.oldest.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-api</artifactId>
-                  <version>${grpc.oldest.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${oldest.directory}</outputDirectory>
-              <includeScope>compile</includeScope>
-              <excludeArtifactIds>protobuf-java,grpc-api</excludeArtifactIds>
-              <outputProperty>other.dependencies</outputProperty>
-              <!-- Without a file, the class path is printed. -->
-              <outputFile>${oldest.directory}/other-dependencies.txt</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <!-- Main classes are compiled against the oldest supported protobuf-java and grpc-api, so a newer method is a
-               compile error. Messages that were compiled against protobuf 4 would not even load on 3.25. grpc-stub stays
-               current: the generated BlockingV2 stubs need it, and they are loaded only if an application uses them. -->
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>--class-path=${oldest.directory}/protobuf-java-${protobuf.oldest.version}.jar${path.separator}${oldest.directory}/grpc-api-${grpc.oldest.version}.jar${path.separator}${other.dependencies}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -91,7 +91,7 @@
       <plugin>
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
-        <version>3.10</version>
+        <version>3.11</version>
         <executions>
           <!-- The state machine must be deterministic: no clocks, random numbers or unordered collections. -->
           <execution>

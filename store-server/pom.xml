@@ -467,7 +467,7 @@
         <dependency>
           <groupId>com.github.spotbugs</groupId>
           <artifactId>spotbugs-annotations</artifactId>
-          <version>4.0.2</version>
+          <version>4.10.5</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

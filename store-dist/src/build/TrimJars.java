@@ -19,12 +19,6 @@ final class TrimJars {
         trim(lib, "ratis-thirdparty-misc-*.jar", "/META-INF/native", "netty_tcnative");
         // The web application of DocService, which no node serves.
         trim(lib, "armeria-[0-9]*.jar", "/com/linecorp/armeria/server/docs", "\\.(gz|br)$");
-        // The tables of a post-quantum signature, which Armeria's copy of Bouncy Castle never computes.
-        trim(
-                lib,
-                "armeria-[0-9]*.jar",
-                "/com/linecorp/armeria/internal/shaded/bouncycastle/pqc/legacy/picnic",
-                "^lowmc");
     }
 
     private static void trim(Path lib, String jarGlob, String directory, String unusedNames) throws IOException {

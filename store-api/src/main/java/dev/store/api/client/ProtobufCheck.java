@@ -1,6 +1,5 @@
 package dev.store.api.client;
 
-import com.google.protobuf.MapFieldReflectionAccessor;
 import dev.store.api.v1.ResponseHeader;
 
 /**
@@ -12,14 +11,11 @@ final class ProtobufCheck {
 
     static void requireSupportedVersion() {
         try {
-            // Map fields need this class, which was added in 3.25.
-            var unusedClass = MapFieldReflectionAccessor.class.getName();
-            // Versions 4.26.0 to 4.27.3 lack the base classes of messages that protoc 3 generates.
-            var unusedMessage = ResponseHeader.newBuilder().build();
+            var _ = ResponseHeader.newBuilder().build();
         } catch (LinkageError e) {
             throw new IllegalStateException(
                     "the Store client cannot run on this version of com.google.protobuf:protobuf-java;"
-                            + " use 3.25.x, or 4.27.4 or newer",
+                            + " use 4.36.2 or newer",
                     e);
         }
     }
