@@ -10,7 +10,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -57,17 +56,6 @@ class StoreAutoConfiguration {
         @ConditionalOnEnabledHealthIndicator("store")
         HealthIndicator storeHealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
             return new StoreHealthIndicator(client, resources);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = Boot3HealthIndicator.TYPE)
-    static class Boot3Health {
-        @Bean
-        @ConditionalOnMissingBean(name = "storeHealthIndicator")
-        @ConditionalOnExpression("${management.health.store.enabled:${management.health.defaults.enabled:true}}")
-        Boot3HealthIndicator storeHealthIndicator(StoreClient client, ObjectProvider<LiveResource> resources) {
-            return new Boot3HealthIndicator(client, resources);
         }
     }
 }

@@ -81,7 +81,7 @@ class RefreshTest {
         Random random = new Random(seed);
         Set<String> existing = new HashSet<>();
         try (ConfigurableApplicationContext running = start("running")) {
-            for (int step = 0; step < Integer.getInteger("store.steps", 15); step++) {
+            for (int step = 0; step < 15; step++) {
                 for (int change = random.nextInt(3); change >= 0; change--) {
                     String name = ENTRIES.get(random.nextInt(ENTRIES.size()));
                     if (random.nextInt(4) == 0 && existing.remove(name)) {

@@ -8,6 +8,7 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.ProxiedSocketAddress;
+import io.grpc.StatusOr;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -123,11 +124,10 @@ final class Dialer {
             }
 
             @Override
-            @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
             public void start(Listener2 listener) {
                 SocketAddress unresolved = InetSocketAddress.createUnresolved(address.host(), address.port());
                 listener.onResult(ResolutionResult.newBuilder()
-                        .setAddresses(List.of(new EquivalentAddressGroup(unresolved)))
+                        .setAddressesOrError(StatusOr.fromValue(List.of(new EquivalentAddressGroup(unresolved))))
                         .setAttributes(Attributes.newBuilder()
                                 .set(Target.KEY, new Target(Dialer.this, args))
                                 .build())

@@ -130,7 +130,6 @@ public final class Policy {
 
     @Override
     public String toString() {
-        // Protobuf 3.25 and 4 have no common method for single-line output that is not deprecated.
-        return "Policy[" + TextFormat.printer().printToString(policy).replaceAll("\n *", " ") + "]";
+        return "Policy[" + TextFormat.printer().emittingSingleLine(true).printToString(policy) + "]";
     }
 }

@@ -10,6 +10,7 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.InternalConfigSelector;
 import io.grpc.NameResolver;
 import io.grpc.Status;
+import io.grpc.StatusOr;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -109,12 +110,14 @@ final class StoreNameResolver extends NameResolver {
             }
             lookupIsSet = true;
         }
-        calls.after(BETWEEN_LOOKUPS, () -> calls.workers().execute(() -> {
-            synchronized (this) {
-                lookupIsSet = false;
-            }
-            publish();
-        }));
+        calls.after(
+                BETWEEN_LOOKUPS,
+                () -> calls.workers().execute(() -> {
+                    synchronized (this) {
+                        lookupIsSet = false;
+                    }
+                    publish();
+                }));
     }
 
     /**
@@ -220,10 +223,9 @@ final class StoreNameResolver extends NameResolver {
         }
     }
 
-    @SuppressWarnings("deprecation") // The oldest supported gRPC versions lack setAddressesOrError.
     private ResolutionResult result(CallRouter router, ChannelRouting routing, ResolvedAddresses places) {
-        ResolutionResult.Builder result =
-                ResolutionResult.newBuilder().setAddresses(List.copyOf(places.found.values()));
+        ResolutionResult.Builder result = ResolutionResult.newBuilder()
+                .setAddressesOrError(StatusOr.fromValue(List.copyOf(places.found.values())));
         if (target.balancingOfChannel()) {
             return result.build();
         }

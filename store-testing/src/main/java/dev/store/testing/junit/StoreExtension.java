@@ -5,8 +5,6 @@ import dev.store.testing.EmbeddedStore;
 import dev.store.testing.TestNamespace;
 import java.lang.reflect.Constructor;
 import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,16 +16,19 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /**
  * The JUnit Jupiter extension that implements {@link StoreTest}.
  *
- * <p>It keeps its resources in JUnit's {@code ExtensionContext.Store}, and closes them in callbacks, because JUnit 5.10
- * and JUnit 6 have no common way to close stored values. The keys of those values contain the id of the extension
- * context, because a lookup also searches the parent contexts.
+ * <p>It keeps its resources in JUnit's {@code ExtensionContext.Store}, which closes them with their context. Their keys
+ * contain the id of that context, because a lookup also searches the parent contexts.
  */
-final class StoreExtension
-        implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
+final class StoreExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
     private static final ExtensionContext.Namespace STATE = ExtensionContext.Namespace.create(StoreExtension.class);
 
     /** The cluster of a test class. A test holds the permit while it uses a dedicated cluster. */
-    private record Cluster(EmbeddedStore store, boolean dedicated, Semaphore permit) {}
+    private record Cluster(EmbeddedStore store, boolean dedicated, Semaphore permit) implements AutoCloseable {
+        @Override
+        public void close() {
+            store.close();
+        }
+    }
 
     /** The key of one kind of value in one context. */
     private record Key(String contextId, Class<?> type) {
@@ -47,27 +48,9 @@ final class StoreExtension
         Cluster cluster = cluster(context);
         if (cluster.dedicated()) {
             cluster.permit().acquire();
-            context.getStore(STATE).put(new Key(context, Semaphore.class), cluster.permit());
+            AutoCloseable release = cluster.permit()::release;
+            context.getStore(STATE).put(new Key(context, Semaphore.class), release);
             cluster.store().nodes().forEach(EmbeddedStore.Node::start);
-        }
-    }
-
-    @Override
-    public void afterEach(ExtensionContext context) {
-        try {
-            closeNamespace(context);
-        } finally {
-            if (context.getStore(STATE).remove(new Key(context, Semaphore.class)) instanceof Semaphore permit) {
-                permit.release();
-            }
-        }
-    }
-
-    @Override
-    public void afterAll(ExtensionContext context) {
-        closeNamespace(context);
-        if (context.getStore(STATE).remove(new Key(context, Cluster.class)) instanceof Cluster cluster) {
-            cluster.store().close();
         }
     }
 
@@ -93,19 +76,9 @@ final class StoreExtension
     }
 
     private static TestNamespace namespace(ExtensionContext context) {
-        Key key = new Key(context, TestNamespace.class);
-        if (context.getStore(STATE).get(key) instanceof TestNamespace existing) {
-            return existing;
-        }
-        TestNamespace created = cluster(context).store().newNamespace();
-        context.getStore(STATE).put(key, created);
-        return created;
-    }
-
-    private static void closeNamespace(ExtensionContext context) {
-        if (context.getStore(STATE).remove(new Key(context, TestNamespace.class)) instanceof TestNamespace namespace) {
-            namespace.close();
-        }
+        EmbeddedStore store = cluster(context).store();
+        return context.getStore(STATE)
+                .computeIfAbsent(new Key(context, TestNamespace.class), _ -> store.newNamespace(), TestNamespace.class);
     }
 
     /** Returns the cluster of the nearest annotated class. It is created before any test of that class can run in parallel. */
@@ -115,10 +88,11 @@ final class StoreExtension
         if (options == null) {
             return cluster(context.getParent().orElseThrow());
         }
-        Key key = new Key(context, Cluster.class);
-        if (context.getStore(STATE).get(key) instanceof Cluster existing) {
-            return existing;
-        }
+        return context.getStore(STATE)
+                .computeIfAbsent(new Key(context, Cluster.class), _ -> start(options), Cluster.class);
+    }
+
+    private static Cluster start(StoreTest options) {
         boolean dedicated = options.dedicated() || options.nodes() != 1 || options.settings().length > 0;
         EmbeddedStore store = dedicated
                 ? EmbeddedStore.builder()
@@ -126,8 +100,6 @@ final class StoreExtension
                         .settings(options.settings())
                         .start()
                 : EmbeddedStore.shared();
-        Cluster created = new Cluster(store, dedicated, new Semaphore(1));
-        context.getStore(STATE).put(key, created);
-        return created;
+        return new Cluster(store, dedicated, new Semaphore(1));
     }
 }

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs a JUnit Jupiter test class against an embedded Store, and gives each test an empty namespace. Needs JUnit 5.10 or newer.
+ * Runs a JUnit Jupiter test class against an embedded Store, and gives each test an empty namespace.
  *
  * <pre>
  * &#64;StoreTest

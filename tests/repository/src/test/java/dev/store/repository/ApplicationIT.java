@@ -33,15 +33,6 @@ class ApplicationIT {
         }
     }
 
-    @Test
-    void theStarterAndTheTestSupportWorkOnSpringBoot3(@TempDir Path temporary) throws Exception {
-        Path tests = Path.of("../../clients/spring/src/test").toRealPath();
-        try (SampleProject project = new SampleProject("boot-3", temporary)) {
-            assertThat(project.maven("test", "-Dstarter.tests=" + tests, "-Dstore.steps=5"))
-                    .contains("(v3.5.", "in dev.store.spring.RefreshTest", "in dev.store.spring.WebApplicationTest");
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
         "store-api, dev/store/api/client/StoreClient",

@@ -74,8 +74,9 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             Set<String> keys = refreshBeans(running);
             LOG.info("configuration has changed: {}", keys);
             Map<String, Set<String>> missed = new TreeMap<>();
-            entries.missed().forEach(value -> missed.computeIfAbsent(value.holder(), holder -> new TreeSet<>())
-                    .add(value.key()));
+            entries.missed()
+                    .forEach(value -> missed.computeIfAbsent(value.holder(), holder -> new TreeSet<>())
+                            .add(value.key()));
             missed.forEach((holder, values) -> LOG.warn(
                     "{} keeps its old values of {} until the application restarts; only classes with setters and beans"
                             + " with @RefreshScope are refreshed",

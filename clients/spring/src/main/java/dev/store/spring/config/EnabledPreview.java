@@ -4,6 +4,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.bootstrap.DefaultBootstrapContext;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -29,20 +32,25 @@ final class EnabledPreview {
 
     /** Returns whether Store is enabled. A value from another remote import counts only if the local configuration has none. */
     static boolean isEnabled(ConfigDataLocationResolverContext context) {
-        Bootstrap bootstrap = Bootstrap.of(context);
-        return (bootstrap.has(Result.class) ? bootstrap.get(Result.class).enabled() : Optional.<Boolean>empty())
+        ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
+        return (bootstrap.isRegistered(Result.class)
+                        ? bootstrap.get(Result.class).enabled()
+                        : Optional.<Boolean>empty())
                 .or(() -> bind(context.getBinder()))
                 .orElse(true);
     }
 
     /** Returns whether the context belongs to a preview. */
     static boolean isPreview(ConfigDataLocationResolverContext context) {
-        return Bootstrap.of(context).has(EnabledPreview.class);
+        return context.getBootstrapContext().isRegistered(EnabledPreview.class);
     }
 
     /** Prepares a preview, which runs when its result is first needed. */
-    static void register(Bootstrap bootstrap, ConfigurableEnvironment environment, SpringApplication application) {
-        bootstrap.register(Result.class, () -> preview(environment, application));
+    static void register(
+            ConfigurableBootstrapContext bootstrap,
+            ConfigurableEnvironment environment,
+            SpringApplication application) {
+        bootstrap.registerIfAbsent(Result.class, _ -> preview(environment, application));
     }
 
     private static Result preview(ConfigurableEnvironment environment, SpringApplication application) {
@@ -52,10 +60,11 @@ final class EnabledPreview {
                 .forEach(copy.getPropertySources()::addLast);
         copy.setActiveProfiles(environment.getActiveProfiles());
         copy.setDefaultProfiles(environment.getDefaultProfiles());
-        Bootstrap marked = Bootstrap.create();
-        marked.register(EnabledPreview.class, EnabledPreview::new);
+        ConfigurableBootstrapContext marked = new DefaultBootstrapContext();
+        marked.register(EnabledPreview.class, _ -> new EnabledPreview());
         try {
-            marked.loadConfigData(copy, application);
+            ConfigDataEnvironmentPostProcessor.applyTo(
+                    copy, application.getResourceLoader(), marked, application.getAdditionalProfiles());
         } catch (RuntimeException e) {
             // The files may need a value from a remote import. If they are invalid, the real pass reports that.
             LOG.trace("cannot load the local configuration without its remote imports", e);

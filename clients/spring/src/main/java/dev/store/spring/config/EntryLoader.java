@@ -21,7 +21,7 @@ final class EntryLoader implements ConfigDataLoader<EntryResource> {
         if (resource.equals(EntryResource.NONE)) {
             return ConfigData.EMPTY;
         }
-        FollowedEntries entries = Bootstrap.of(context).get(FollowedEntries.class);
+        FollowedEntries entries = context.getBootstrapContext().get(FollowedEntries.class);
         List<PropertySource<?>> sources = new ArrayList<>();
         for (EntryContent content : entries.read(resource)) {
             sources.addAll(parse(content));

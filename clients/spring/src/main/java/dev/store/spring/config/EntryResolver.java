@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
@@ -52,13 +53,14 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return location.hasPrefix(PREFIX)
                 || (context.getParent() instanceof EntryResource
-                        && Arrays.stream(location.split()).allMatch(part -> RELATIVE.matcher(part.getValue())
-                                .matches()));
+                        && Arrays.stream(location.split())
+                                .allMatch(part ->
+                                        RELATIVE.matcher(part.getValue()).matches()));
     }
 
     @Override
     public List<EntryResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        keep(Bootstrap.of(context));
+        keep(context.getBootstrapContext());
         if (!EnabledPreview.isEnabled(context)) {
             return List.of(EntryResource.NONE);
         }
@@ -146,8 +148,8 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
 
     /** Registers the client and subscriptions that all imports share, at startup and in later refreshes. */
     private static void share(ConfigDataLocationResolverContext context) {
-        Bootstrap bootstrap = Bootstrap.of(context);
-        if (bootstrap.has(FollowedEntries.class)) {
+        ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
+        if (bootstrap.isRegistered(FollowedEntries.class)) {
             return;
         }
         Binder binder = context.getBinder();
@@ -159,8 +161,8 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
                 settings,
                 identity(binder, store, settings),
                 binder.bind("store.config.cache-secrets", Boolean.class).orElse(false));
-        bootstrap.register(FollowedEntries.class, () -> entries);
-        bootstrap.onClose(application -> promote(bootstrap, application));
+        bootstrap.registerIfAbsent(FollowedEntries.class, _ -> entries);
+        bootstrap.addCloseListener(closed -> promote(bootstrap, closed.getApplicationContext()));
     }
 
     private static Identity identity(Binder binder, StoreProperties store, ConfigProperties settings) {
@@ -183,12 +185,12 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         }
     }
 
-    private static void promote(Bootstrap bootstrap, ConfigurableApplicationContext application) {
+    private static void promote(ConfigurableBootstrapContext bootstrap, ConfigurableApplicationContext application) {
         FollowedEntries entries = bootstrap.get(FollowedEntries.class);
         var beans = application.getBeanFactory();
         beans.registerSingleton("storeFollowedEntries", entries);
         ((DefaultSingletonBeanRegistry) beans).registerDisposableBean("storeFollowedEntries", entries::close);
-        if (bootstrap.has(EnvironmentLoader.class)) {
+        if (bootstrap.isRegistered(EnvironmentLoader.class)) {
             beans.registerSingleton("storeEnvironmentLoader", bootstrap.get(EnvironmentLoader.class));
         }
         // This listener has the lowest precedence, so the beans in refresh scope have been created too.
@@ -201,15 +203,15 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     }
 
     /** Lets a refresh of the configuration reuse the subscriptions, and the decision whether Store is enabled. */
-    private static void keep(Bootstrap bootstrap) {
-        if (bootstrap.has(Bootstrap.class)) {
+    private static void keep(ConfigurableBootstrapContext bootstrap) {
+        if (bootstrap.isRegistered(ConfigurableBootstrapContext.class)) {
             return;
         }
-        bootstrap.register(Bootstrap.class, () -> bootstrap);
-        bootstrap.onClose(application -> {
-            var beans = application.getBeanFactory();
-            if (beans.getBeanNamesForType(Bootstrap.TYPE, true, false).length == 0) {
-                beans.registerSingleton("storeBootstrapContext", bootstrap.context());
+        bootstrap.register(ConfigurableBootstrapContext.class, _ -> bootstrap);
+        bootstrap.addCloseListener(closed -> {
+            var beans = closed.getApplicationContext().getBeanFactory();
+            if (beans.getBeanNamesForType(ConfigurableBootstrapContext.class, true, false).length == 0) {
+                beans.registerSingleton("storeBootstrapContext", bootstrap);
             }
         });
     }

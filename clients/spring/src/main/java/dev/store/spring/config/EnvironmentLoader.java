@@ -7,6 +7,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
@@ -22,14 +25,17 @@ final class EnvironmentLoader {
     /** Spring Boot moves these sources to the end after the post-processors. */
     private static final List<String> LAST = List.of("applicationInfo", "defaultProperties");
 
-    private final Bootstrap bootstrap;
+    private final ConfigurableBootstrapContext bootstrap;
     private final SpringApplication application;
     private final Set<String> initial = new HashSet<>();
     private final Set<String> loaded = ConcurrentHashMap.newKeySet();
     private final String[] activeProfiles;
     private final String[] defaultProfiles;
 
-    EnvironmentLoader(Bootstrap bootstrap, SpringApplication application, ConfigurableEnvironment environment) {
+    EnvironmentLoader(
+            ConfigurableBootstrapContext bootstrap,
+            SpringApplication application,
+            ConfigurableEnvironment environment) {
         this.bootstrap = bootstrap;
         this.application = application;
         this.activeProfiles = environment.getActiveProfiles();
@@ -56,7 +62,9 @@ final class EnvironmentLoader {
                 .filter(source -> initial.contains(source.getName()) || retained.contains(source.getName()))
                 .toList();
         DetachedEnvironment fresh = DetachedEnvironment.of(input, activeProfiles, defaultProfiles);
-        bootstrap.postProcess(fresh, application);
+        new EnvironmentPostProcessorApplicationListener()
+                .onApplicationEvent(
+                        new ApplicationEnvironmentPreparedEvent(bootstrap, application, new String[0], fresh));
         MutablePropertySources output = fresh.getPropertySources();
         LAST.stream().map(output::get).filter(Objects::nonNull).forEach(output::addLast);
 

@@ -2,14 +2,15 @@ package dev.store.spring.discovery;
 
 import dev.store.api.Internal;
 import dev.store.api.discovery.Health;
-import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ApplicationContext;
 
-/** Reads the status of the actuator's health endpoint. It uses reflection, because the types differ in Spring Boot 3 and 4. */
+/** Reads the status of the actuator's health endpoint. */
 @Internal
 public final class ActuatorHealth {
     private static final Logger LOG = LoggerFactory.getLogger(ActuatorHealth.class);
@@ -42,14 +43,11 @@ public final class ActuatorHealth {
     Health read() {
         READING.set(true);
         try {
-            Object endpoint = context.getBean(BEAN);
-            Method health = endpoint.getClass().getMethod("health");
-            String status = health.getReturnType()
-                    .getMethod("getStatus")
-                    .invoke(health.invoke(endpoint))
-                    .toString();
-            return status.equals("DOWN") || status.equals("OUT_OF_SERVICE") ? Health.CRITICAL : Health.PASSING;
-        } catch (ReflectiveOperationException | RuntimeException e) {
+            Status status = context.getBean(BEAN, HealthEndpoint.class).health().getStatus();
+            return status.equals(Status.DOWN) || status.equals(Status.OUT_OF_SERVICE)
+                    ? Health.CRITICAL
+                    : Health.PASSING;
+        } catch (RuntimeException e) {
             LOG.warn("cannot read the application's health", e);
             return Health.CRITICAL;
         } finally {

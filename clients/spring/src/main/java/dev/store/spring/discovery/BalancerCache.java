@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class BalancerCache implements LiveResource, AutoCloseable {
     private final Duration timeout;
 
     /** Guarded by itself. */
-    private final Map<String, ServiceBalancer> followed = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<String, ServiceBalancer> followed = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The names of all services, and the revision of the last change to each one that has been looked up. */
     record State(List<String> names, Map<String, Long> revisions) {}
@@ -99,11 +100,7 @@ final class BalancerCache implements LiveResource, AutoCloseable {
                 known = services.balancer(service, options);
                 followed.put(service, known);
                 if (followed.size() > MAX_SERVICES) {
-                    String eldest = followed.keySet().iterator().next();
-                    ServiceBalancer last = followed.remove(eldest);
-                    if (last != null) {
-                        last.close();
-                    }
+                    followed.pollFirstEntry().getValue().close();
                 }
             }
             return known;

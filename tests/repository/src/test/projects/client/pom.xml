@@ -4,24 +4,13 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Each module compiles the same program with other library versions, and writes its class path to a file. -->
+  <!-- An application with only the client. The build writes its class path to a file. -->
   <groupId>example</groupId>
-  <artifactId>versions</artifactId>
+  <artifactId>client</artifactId>
   <version>1</version>
-  <packaging>pom</packaging>
-
-  <modules>
-    <module>oldest</module>
-    <module>protobuf-3-newest-grpc</module>
-    <module>oldest-protobuf-4</module>
-    <module>netty-4.1</module>
-    <module>unpinned</module>
-    <module>protobuf-3.24</module>
-    <module>protobuf-4.27.3</module>
-  </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -41,23 +30,18 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>${project.basedir}/../src</sourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <configuration>
           <includeScope>runtime</includeScope>
           <outputFile>${project.build.directory}/classpath.txt</outputFile>
@@ -65,4 +49,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>old-protobuf</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+          <version>3.25.9</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
