@@ -8,6 +8,7 @@ import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.log.LogEndCheck;
 import dev.store.raft.consensus.log.LogTailRepair;
 import dev.store.raft.consensus.log.Quarantine;
+import dev.store.raft.consensus.log.RaftMetadata;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.storage.DamageException;
 import java.io.IOException;
@@ -70,5 +71,6 @@ final class StartChecks {
         LogTailRepair.quarantineCovered(log, lastInOpenFile, covered);
         LogEndCheck.requireCommitted(options, lastInOpenFile, covered);
         Quarantine.deleteOld(log);
+        RaftMetadata.deleteInitialMembers(log);
     }
 }

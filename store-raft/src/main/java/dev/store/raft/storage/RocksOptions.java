@@ -29,6 +29,12 @@ final class RocksOptions implements AutoCloseable {
     private static final int BLOCK_BYTES = 16 << 10;
 
     /**
+     * The format of table files, which a new RocksDB must not raise by itself. Members of the previous release read these
+     * files, in a snapshot or after a rollback.
+     */
+    private static final int TABLE_FORMAT = 7;
+
+    /**
      * The smallest shard of the block cache. RocksDB's default is 512 KiB, and a Bloom filter that does not fit into its shard is
      * read from its file for every lookup.
      */
@@ -99,6 +105,7 @@ final class RocksOptions implements AutoCloseable {
 
     private BlockBasedTableConfig table() {
         return new BlockBasedTableConfig()
+                .setFormatVersion(TABLE_FORMAT)
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(true)

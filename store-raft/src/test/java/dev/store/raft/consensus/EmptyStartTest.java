@@ -53,6 +53,21 @@ class EmptyStartTest {
     }
 
     @Test
+    void aFounderStartsWithACorrectedListOfMembers() {
+        try (Cluster cluster = new Cluster(directory)) {
+            PeerAddress self = cluster.address("n1");
+            cluster.start(self, List.of(self, cluster.address("typo")));
+            cluster.stop("n1");
+
+            List<PeerAddress> founders = List.of(self, cluster.address("n2"));
+            founders.forEach(founder -> cluster.start(founder, founders));
+
+            cluster.putWithRetries("n1", "k", "v");
+            assertThat(cluster.read("n2", "k")).isEqualTo("v");
+        }
+    }
+
+    @Test
     void clusterFormsAlthoughItsFirstLeaderStopsBeforeAnyFollowerHasAnEntry() {
         try (Cluster cluster = new Cluster(directory)) {
             List<PeerAddress> founders =

@@ -79,8 +79,9 @@ class RatisPitfallsTest {
             RaftServer.Division division =
                     cluster.replica(follower).core().raft().division();
             cluster.put(leader, "first", "v");
-            Cluster.await("the first entry", () -> cluster.readLocal(follower, "first")
-                    .equals("v"));
+            Cluster.await(
+                    "the first entry",
+                    () -> cluster.readLocal(follower, "first").equals("v"));
             MapKeyspace keyspace = cluster.node(follower).dependencies().keyspace();
 
             synchronized (keyspace) {
@@ -336,8 +337,9 @@ class RatisPitfallsTest {
             for (int i = 0; i < 20; i++) {
                 cluster.put(leader, "k", "v" + i);
             }
-            Cluster.await("the last put at " + member, () -> cluster.readLocal(member, "k")
-                    .equals("v19"));
+            Cluster.await(
+                    "the last put at " + member,
+                    () -> cluster.readLocal(member, "k").equals("v19"));
             cluster.stop(member);
             tearOff(openLog(cluster, member));
             // Simulates an immediate kill: nothing was flushed, and no commit index was recorded.
@@ -370,8 +372,9 @@ class RatisPitfallsTest {
 
             cluster.restart(member);
 
-            Cluster.await("the last put at " + member, () -> cluster.readLocal(member, "k")
-                    .equals("v49"));
+            Cluster.await(
+                    "the last put at " + member,
+                    () -> cluster.readLocal(member, "k").equals("v49"));
         }
     }
 
@@ -449,7 +452,6 @@ class RatisPitfallsTest {
         Files.write(log, Arrays.copyOf(content, end - 6));
     }
 
-    /** Accepts a number of connections on the Raft port of a stopped member, and closes them. */
     /** The number of AppendEntries requests, including heartbeats, that a leader has started for a member. */
     private static long calls(Cluster cluster, String leader, String member) {
         ReplicaCore core = cluster.replica(leader).core();
@@ -458,6 +460,7 @@ class RatisPitfallsTest {
         return appender.getCallId();
     }
 
+    /** Accepts a number of connections on the Raft port of a stopped member, and closes them. */
     private static void hangUpOn(int connections, PeerAddress address) throws IOException {
         int port = Integer.parseInt(address.raftEndpoint().substring("127.0.0.1:".length()));
         try (ServerSocket socket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {

@@ -35,9 +35,10 @@ class RepairTest {
             flipTable(leader);
             cluster.start(cluster.address(replaced), cluster.all());
 
-            Cluster.await("the replacement", Cluster.SNAPSHOT_TIMEOUT, () -> cluster.replica(replaced)
-                    .info()
-                    .ready());
+            Cluster.await(
+                    "the replacement",
+                    Cluster.SNAPSHOT_TIMEOUT,
+                    () -> cluster.replica(replaced).info().ready());
             // After an unrelated election, the damaged member has sent nothing, and only its scrub finds the damage.
             cluster.replica(leader).core().logUnreadable();
             Cluster.await(
@@ -46,9 +47,10 @@ class RepairTest {
             cluster.stop(leader);
             // With these settings, an empty directory would found a cluster.
             cluster.start(cluster.address(leader), List.of(cluster.address(leader)));
-            Cluster.await("the repair", Cluster.SNAPSHOT_TIMEOUT, () -> cluster.replica(leader)
-                    .info()
-                    .ready());
+            Cluster.await(
+                    "the repair",
+                    Cluster.SNAPSHOT_TIMEOUT,
+                    () -> cluster.replica(leader).info().ready());
 
             assertThat(cluster.replica(leader).core().raft().id()).isNotEqualTo(leader);
             assertThat(cluster.readLocal(leader, "a6")).isNotEmpty().isEqualTo(cluster.readLocal(replaced, "a6"));
@@ -62,6 +64,24 @@ class RepairTest {
                     "the loss of the majority",
                     () -> cluster.replica(leader).info().leader() == null);
             assertThat(problems(cluster, leader)).contains("was repaired").doesNotContain("delete");
+        }
+    }
+
+    @Test
+    void aMemberWhoseListOfMembersIsDamagedRepairsItself() throws IOException {
+        try (Cluster cluster = start(3)) {
+            String member = cluster.follower();
+            cluster.stop(member);
+            Files.write(Harm.find(directory.resolve(member), "raft-meta.conf").getFirst(), new byte[] {-1});
+
+            assertThatThrownBy(() -> cluster.restart(member)).hasMessageContaining("raft-meta.conf");
+            cluster.restart(member);
+
+            Cluster.await(
+                    "the repair",
+                    Cluster.SNAPSHOT_TIMEOUT,
+                    () -> cluster.replica(member).info().ready());
+            assertThat(cluster.read(member, "a11")).isNotEmpty();
         }
     }
 

@@ -6,7 +6,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
 /**
- * Stops the Ratis thread that evicts log segments from memory, to avoid a deadlock at shutdown. Ratis 3.3.0 joins that
+ * Stops the Ratis thread that evicts log segments from memory, to avoid a deadlock at shutdown. Ratis 3.3.1 joins that
  * thread while it holds the log's write lock, which the thread may be waiting for (SegmentedRaftLog.close). Each new
  * term starts a new segment file, which wakes the thread. A member that is stopped just after the leader sees a new
  * term at that moment, so it would deadlock and never close its files.

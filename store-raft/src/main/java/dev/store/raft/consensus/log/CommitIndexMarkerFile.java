@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * here is on this disk, and stays in the log or in a snapshot. A log that ends before this index has therefore lost
  * acknowledged entries, whichever member is the leader by then.
  *
- * <p>Ratis 3.3.0 deletes an open segment whose first block reads as zeros (LogSegment.readSegmentFile). The leader then
+ * <p>Ratis 3.3.1 deletes an open segment whose first block reads as zeros (LogSegment.readSegmentFile). The leader then
  * waits forever for the entries that this member had acknowledged. The marker is written periodically and is not
  * synced. It may be stale, but it is never ahead of what was synced to the log.
  */

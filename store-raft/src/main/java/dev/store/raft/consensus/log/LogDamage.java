@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates the corruption that makes Ratis refuse to read the log. The error of Ratis 3.3.0 names neither the file nor the offset
+ * Locates the corruption that makes Ratis refuse to read the log. The error of Ratis 3.3.1 names neither the file nor the offset
  * ({@code SegmentedRaftLogReader.decodeEntry}).
  */
 public final class LogDamage {
@@ -16,6 +16,9 @@ public final class LogDamage {
     /** Describes where a log that is not being written is damaged; null if it is intact. */
     public static @Nullable String find(Path logDirectory) {
         try {
+            if (RaftMetadata.isConfigurationDamaged(logDirectory)) {
+                return "log " + logDirectory + ": the file raft-meta.conf, which lists the members, is damaged";
+            }
             long first = LogFiles.firstIndex(logDirectory);
             if (first < 0) {
                 return null;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Syncs the log directory, so that its file names are durable. Ratis 3.3.0 syncs only the files. After a power loss,
+ * Syncs the log directory, so that its file names are durable. Ratis 3.3.1 syncs only the files. After a power loss,
  * the stored vote could be the previous one, or a new segment could be missing.
  */
 final class LogDirectorySync {

@@ -8,7 +8,7 @@ public record LogMemory(long heapBytes) {
     /** The limits for the heap of this process. */
     public static final LogMemory CURRENT = new LogMemory(Runtime.getRuntime().maxMemory());
 
-    /** A {@code LogRecord} and its {@code TermIndex}, with their map entries, in Ratis 3.3.0. */
+    /** A {@code LogRecord} and its {@code TermIndex}, with their map entries, in Ratis 3.3.1. */
     private static final long INDEX_BYTES_PER_ENTRY = 270;
 
     /** The number of new entries after which a snapshot is due. */

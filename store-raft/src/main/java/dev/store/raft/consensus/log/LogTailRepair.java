@@ -52,7 +52,7 @@ public final class LogTailRepair {
 
     /**
      * Quarantines the open segment if it ends before the latest snapshot, which covers all its entries. The segment's
-     * end must have been lost, because a member applies only entries that are in its log. Ratis 3.3.0 then drops the
+     * end must have been lost, because a member applies only entries that are in its log. Ratis 3.3.1 then drops the
      * closed segments but keeps writing to the open one, which rejects every entry because of the gap
      * (SegmentedRaftLog.loadLogSegments).
      *
@@ -121,7 +121,7 @@ public final class LogTailRepair {
 
     /**
      * Refuses a segment with content but no valid header, because the header is synced before the first record is
-     * written. Ratis 3.3.0 would read nothing from such a file and then delete it, whatever it holds
+     * written. Ratis 3.3.1 would read nothing from such a file and then delete it, whatever it holds
      * (LogSegment.readSegmentFile).
      */
     private static void refuseContent(Path file, byte[] bytes) {

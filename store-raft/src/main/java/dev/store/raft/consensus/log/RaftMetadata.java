@@ -13,8 +13,9 @@ import java.util.Properties;
 import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/** Reads the files that Ratis keeps beside the log, while Ratis is not running. */
+/** Reads and resets the files that Ratis keeps beside the log, while Ratis is not running. */
 public final class RaftMetadata {
     private RaftMetadata() {}
 
@@ -26,6 +27,27 @@ public final class RaftMetadata {
             return fields.containsKey("votedFor") ? Long.parseLong(fields.getProperty("term", "")) : -1;
         } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException e) {
             return -1;
+        }
+    }
+
+    /**
+     * Deletes Ratis' record of the members that the previous start was given. Until it has applied a configuration, Ratis
+     * refuses a start with other members (ServerState.initialize). But an operator may have corrected the list, and a
+     * founder may have become a replacement.
+     */
+    public static void deleteInitialMembers(Path logDirectory) throws IOException {
+        Files.deleteIfExists(logDirectory.resolve("raft-meta.bootstrap"));
+    }
+
+    /** Whether the file with the last applied configuration exists, but cannot be parsed. */
+    static boolean isConfigurationDamaged(Path logDirectory) throws IOException {
+        try (InputStream in = Files.newInputStream(logDirectory.resolve("raft-meta.conf"))) {
+            var _ = LogEntryProto.parseFrom(in.readAllBytes());
+            return false;
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (InvalidProtocolBufferException e) {
+            return true;
         }
     }
 

@@ -8,7 +8,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap used by entries that a follower has written but not yet applied. Ratis 3.3.0 holds each such entry in
+ * Limits the heap used by entries that a follower has written but not yet applied. Ratis 3.3.1 holds each such entry in
  * memory, in an object that it calls a transaction context, although it can recreate a missing context
  * (RaftServerImpl.getTransactionContext). While a follower installs a large snapshot, the leader sends more entries
  * than fit on the heap. This class keeps only the next few contexts. The other entries are read from the log when they

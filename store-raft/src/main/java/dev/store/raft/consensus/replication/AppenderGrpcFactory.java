@@ -93,7 +93,7 @@ final class AppenderGrpcFactory extends GrpcFactory {
         if (server != null) {
             server.server = guarded;
         }
-        // Ratis 3.3.0 has one TLS setting for both client and server, but our port may accept both TLS and plaintext.
+        // Ratis 3.3.1 has one TLS setting for both client and server, but our port may accept both TLS and plaintext.
         return dialing == null
                 ? super.newRaftServerRpc(guarded)
                 : GrpcServicesImpl.newBuilder()

@@ -9,7 +9,7 @@ import org.apache.ratis.util.AwaitForSignal;
  * A signal that wakes a log appender, which is the leader's replication loop for one follower. The signal stays set if
  * the appender is not waiting yet.
  *
- * <p>Ratis 3.3.0 has a lost wakeup: it misses a signal that comes between an appender's check of the log and its wait
+ * <p>Ratis 3.3.1 has a lost wakeup: it misses a signal that comes between an appender's check of the log and its wait
  * ({@code AwaitForSignal.signal} sets a flag that the next wait no longer sees). A new entry then waits for the next
  * signal or heartbeat.
  */

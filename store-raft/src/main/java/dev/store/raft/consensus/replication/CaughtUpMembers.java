@@ -9,7 +9,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /**
  * Marks each follower as caught up in Ratis once it is in the configuration, as a learner or a voter.
  *
- * <p>Ratis 3.3.0 treats a learner as still receiving its initial state ("bootstrapping") for the rest of the leader's
+ * <p>Ratis 3.3.1 treats a learner as still receiving its initial state ("bootstrapping") for the rest of the leader's
  * term, even after its promotion ({@code LeaderStateImpl.checkStaging} checks whether it is already a voter). The
  * acknowledgements of such a voter commit nothing while another member is being added. If that new member is
  * unreachable, replication to the voter stops too ({@code ConfigurationStagingState.fail}). A cluster that grew from

@@ -12,7 +12,6 @@ import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.internals.RatisInternals;
 import dev.store.raft.consensus.leadership.ElectionTimeouts;
 import dev.store.raft.consensus.log.CacheEviction;
-import dev.store.raft.consensus.log.IdleLogWorker;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.transport.KnownEndpoints;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -62,7 +60,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 5_000;
-    private static final long CLOSE_POLL_MS = 10;
 
     private final RaftGroupId groupId;
     private final RaftPeerId self;
@@ -108,10 +105,11 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         MemberTls tls = others.tls();
         PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
-        this.links =
-                new LinkDialer(self.toString(), calls.clientSslContext(), recipientCheck.stamps(), peer -> endpoints
-                        .of(peer)
-                        .raft());
+        this.links = new LinkDialer(
+                self.toString(),
+                calls.clientSslContext(),
+                recipientCheck.stamps(),
+                peer -> endpoints.of(peer).raft());
         Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
@@ -167,7 +165,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     }
 
     /**
-     * Stops Ratis' JVM pause monitor. Ratis 3.3.0 makes a leader step down after a pause of a second or two, even
+     * Stops Ratis' JVM pause monitor. Ratis 3.3.1 makes a leader step down after a pause of a second or two, even
      * without a rival, and aborts its transfers to followers. With gigabytes of state, that loses minutes whenever the
      * machine is busy. A leader that was really replaced learns it from the other members anyway.
      */
@@ -315,7 +313,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         closing.setDaemon(true);
         closing.start();
         try {
-            awaitClosed(closing);
+            closing.join(CLOSE_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -324,17 +322,6 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         IOException thrown = failure.get();
         if (thrown != null) {
             throw thrown;
-        }
-    }
-
-    private void awaitClosed(Thread closing) throws InterruptedException {
-        IdleLogWorker writer = started ? new IdleLogWorker(division.getRaftLog()) : null;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MS);
-        while (closing.isAlive() && System.nanoTime() - deadline < 0) {
-            closing.join(CLOSE_POLL_MS);
-            if (writer != null) {
-                writer.wakeIfStopping();
-            }
         }
     }
 }

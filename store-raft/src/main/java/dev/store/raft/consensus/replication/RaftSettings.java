@@ -54,7 +54,7 @@ public final class RaftSettings {
         // Heartbeats need a separate channel. Otherwise entries delay them until followers start an election
         // (RATIS-1465).
         GrpcConfigKeys.Server.setHeartbeatChannel(p, true);
-        // A snapshot chunk may go without a reply for eight times this timeout. That is also how long Ratis 3.3.0 keeps
+        // A snapshot chunk may go without a reply for eight times this timeout. That is also how long Ratis 3.3.1 keeps
         // waiting on a stream to a dead follower, because StreamObserverWithTimeout.acquire never sees the error. A
         // follower that has restarted receives nothing during that time.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(2_000));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log appender (the leader's replication loop for one follower) that resends entries in two cases in which Ratis
- * 3.3.0 would stall replication.
+ * 3.3.1 would stall replication.
  *
  * <p>Case 1: the follower acknowledged entries and then lost them, for example in a torn write at the end of its log.
  * The leader must then lower the follower's next index below its match index. Ratis does that only when the follower

@@ -108,7 +108,7 @@ class SnapshotAppender extends WakeOnDemandAppender {
     }
 
     /**
-     * Runs the appender, and again after a failure while the follower is still being added. Ratis 3.3.0 restarts a failed
+     * Runs the appender, and again after a failure while the follower is still being added. Ratis 3.3.1 restarts a failed
      * appender only for a member of the configuration ({@code LeaderStateImpl.restart}). It drops any other, finds no follower
      * that lags, and completes the membership change with a member that has not caught up.
      */

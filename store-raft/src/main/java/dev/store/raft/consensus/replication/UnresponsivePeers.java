@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * Decides when to replace the connections to an unresponsive member.
  *
- * <p>A machine that disappears does not close its connections, and Linux keeps them for about 15 minutes. Ratis 3.3.0
+ * <p>A machine that disappears does not close its connections, and Linux keeps them for about 15 minutes. Ratis 3.3.1
  * sets no keepalive, and gRPC resolves a name again only when a connection closes, so a member that returns under its
  * name at another address would stay cut off. A keepalive would not be enough: it does not close a connection that was
  * accepted but never got a response, and older members close connections that send pings.

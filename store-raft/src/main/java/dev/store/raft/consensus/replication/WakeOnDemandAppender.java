@@ -10,7 +10,7 @@ import org.apache.ratis.util.AwaitForSignal;
  * A log appender (the leader's replication loop for one follower) whose thread is woken only when it has something to
  * send.
  *
- * <p>Ratis 3.3.0 wakes the appenders of all followers on each reply from any follower, and on each advance of the
+ * <p>Ratis 3.3.1 wakes the appenders of all followers on each reply from any follower, and on each advance of the
  * commit index ({@code LeaderStateImpl.commitIndexChanged}, {@code updateCommit}). That causes about six wakeups for an
  * entry that each appender sends once. The extra wakeups find no work, but a wakeup costs more than most of the work
  * for an entry. Skipping them is safe: a later entry sends its own signal, and a timeout triggers the heartbeats.
