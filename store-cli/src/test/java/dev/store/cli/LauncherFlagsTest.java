@@ -35,7 +35,7 @@ class LauncherFlagsTest {
         Files.copy(Path.of("..", "bin", "store"), bin.resolve("store"));
         Files.writeString(bin.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         Files.setPosixFilePermissions(bin.resolve("java"), PosixFilePermissions.fromString("rwx------"));
-        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         for (String part : List.of("server", "cli")) {
             Path lib = Files.createDirectories(home.resolve("lib").resolve(part));
             Files.createFile(lib.resolve("store-" + part + "-1.jar"));

@@ -20,7 +20,7 @@ import javax.tools.ToolProvider;
  * and are used nowhere else. An edit whose text is no longer found fails, so that a run never tests unmodified code.
  */
 final class Patch {
-    private static final String RELEASE = "17";
+    private static final String RELEASE = "25";
 
     private Patch() {}
 

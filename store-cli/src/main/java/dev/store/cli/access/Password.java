@@ -78,8 +78,7 @@ final class Password {
         return password;
     }
 
-    // bin/store makes newer JDKs behave like older ones: System.console() is null without a terminal.
-    @SuppressWarnings("SystemConsoleNull")
+    @SuppressWarnings("SystemConsoleNull") // On Java 25, System.console() is null without a terminal.
     private static String typed(String prompt) {
         Console console = System.console();
         char[] typed = console == null ? null : console.readPassword("%s", prompt);

@@ -46,8 +46,7 @@ public final class ProtectionPrompt {
         return response;
     }
 
-    // bin/store makes newer JDKs behave like older ones: System.console() is null without a terminal.
-    @SuppressWarnings("SystemConsoleNull")
+    @SuppressWarnings("SystemConsoleNull") // On Java 25, System.console() is null without a terminal.
     static boolean isInteractive(Context context) {
         // Some CI systems give their scripts a pseudo-terminal.
         return context.terminal().err() && !context.environment().containsKey("CI") && System.console() != null;

@@ -37,7 +37,6 @@ public final class ProcessTree {
         // The name is unique, and not the value, so that trees can be nested.
         marker = "STORE_JOB_" + UUID.randomUUID().toString().replace("-", "");
         builder.environment().put(marker, "1");
-        SignalMask.unblock(builder);
         older = ProcessHandle.allProcesses().collect(Collectors.toSet());
         root = builder.start();
         known.add(root.toHandle());

@@ -7,7 +7,6 @@ import dev.store.api.error.StoreException;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.process.SignalMask;
 import dev.store.cli.process.Signals;
 import dev.store.cli.process.UserEnvironment;
 import dev.store.cli.programs.CommandEnvironment.Reaction;
@@ -262,10 +261,6 @@ public final class ExecCommand extends StreamCommand {
         if (name != null && !SIGNALS.contains(name)) {
             throw new IllegalArgumentException(
                     "--signal: \"" + signal + "\" (expected: one of " + String.join(", ", SIGNALS) + ")");
-        }
-        if ("QUIT".equals(name) && SignalMask.blocksQuit()) {
-            throw new IllegalArgumentException(
-                    "--signal: the command would start with SIGQUIT blocked (expected: Java 21, or GNU env 8.31, or newer)");
         }
         StartCheck check = new StartCheck(
                 UpdateOptions.duration("--min-uptime", minUptime),

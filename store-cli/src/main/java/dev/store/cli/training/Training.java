@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The training run for class data sharing (AppCDS). It runs the most frequent commands against a stub member, so that
+ * The training run for the class archive (AOT cache). It runs the most frequent commands against a stub member, so that
  * bin/store can archive the classes that they load. If all commands behave as expected, it prints {@code trained} and
  * exits with 0.
  */

@@ -1,4 +1,4 @@
-/** The training run that creates the class data sharing (AppCDS) archive, which shortens the CLI's start-up. */
+/** The training run that creates the class archive (AOT cache), which shortens the CLI's start-up. */
 @NullMarked
 package dev.store.cli.training;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training run for the server's class data sharing (AppCDS) archive. It starts a cluster and exercises each feature
+ * The training run for the server's class archive (AOT cache). It starts a cluster and exercises each feature
  * briefly, so that bin/store can have the JVM archive the classes that a server loads. On success it prints
  * {@code trained} and exits with 0. Its argument names a directory, which it creates and does not delete.
  */

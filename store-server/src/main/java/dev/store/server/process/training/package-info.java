@@ -1,4 +1,4 @@
-/** The training run that records which classes a node loads, for the JVM's class data sharing (AppCDS) archive. */
+/** The training run that records which classes a node loads, for the JVM's class archive (AOT cache). */
 @NullMarked
 package dev.store.server.process.training;
 

@@ -20,14 +20,14 @@ class BackgroundTrainingTest {
     private static final String JAVA = """
             for argument; do
               case $argument in
-                -XX:ArchiveClassesAtExit=*)
+                -XX:AOTCacheOutput=*)
                   trap '' TERM
                   echo classes >"${argument#*=}"
                   echo "niceness=$(nice) socket=${NOTIFY_SOCKET:-none}" >began
                   read -r result <result
                   echo "$result"
                   exit ;;
-                -XX:SharedArchiveFile=*) echo "uses the archive" ;;
+                -XX:AOTCache=*) echo "uses the archive" ;;
               esac
             done
             [ -z "${SERVE:-}" ] || { echo serving >serving; read -r _ <stop; }
@@ -58,7 +58,7 @@ class BackgroundTrainingTest {
     void install() throws IOException {
         Script.write(root.resolve("jdk/bin/java"), JAVA);
         Script.write(root.resolve("jdk/bin/sleep"), "read -r _ <clock\n");
-        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
         Files.copy(
                 Path.of("../../bin/store"),
                 Files.createDirectory(root.resolve("bin")).resolve("store"));
@@ -120,7 +120,7 @@ class BackgroundTrainingTest {
 
     @Test
     void theNextTrainingRunDeletesTheFilesOfAKilledOne() throws Exception {
-        Path left = Files.createDirectory(root.resolve("lib/server/classes-17.0.1.99999999.data"));
+        Path left = Files.createDirectory(root.resolve("lib/server/classes-25.0.1.99999999.data"));
 
         shell("start; pass_a_minute; cat began; echo trained >result; stop; await_all");
 

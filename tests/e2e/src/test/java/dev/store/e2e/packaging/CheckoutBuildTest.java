@@ -44,7 +44,7 @@ class CheckoutBuildTest {
         Script.write(root.resolve("jdk/bin/java"), JAVA);
         Script.write(root.resolve("jdk/bin/javac"), "");
         Script.write(root.resolve("jdk/bin/mvn"), MAVEN);
-        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
         Path bin = Files.createDirectories(root.resolve("my sources/bin"));
         Files.copy(Path.of("../../bin/store"), bin.resolve("store"));
         Files.copy(Path.of("../../bin/build"), bin.resolve("build"));

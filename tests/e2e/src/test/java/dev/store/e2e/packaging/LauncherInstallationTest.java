@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherInstallationTest {
     private static final String JAVA = """
             for argument; do
-              case $argument in -XX:ArchiveClassesAtExit=*) cat "${STORE_HOME}/lib/build-id" >"${argument#*=}"; echo trained; exit ;; esac
-              case $argument in -XX:SharedArchiveFile=*) echo "archive of $(cat "${argument#*=}")" ;; esac
+              case $argument in -XX:AOTCacheOutput=*) cat "${STORE_HOME}/lib/build-id" >"${argument#*=}"; echo trained; exit ;; esac
+              case $argument in -XX:AOTCache=*) echo "archive of $(cat "${argument#*=}")" ;; esac
             done
             printf '%s\\n' "$@"
             """;
@@ -37,7 +37,7 @@ class LauncherInstallationTest {
     void install(@TempDir Path directory) throws IOException {
         root = directory.toRealPath();
         Script.write(root.resolve("jdk/bin/java"), JAVA);
-        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
         environment.put("JAVA_HOME", root.resolve("jdk").toString());
         home = install("store one", "1.0");
     }
@@ -83,11 +83,11 @@ class LauncherInstallationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_392", "11.0.21"})
+    @ValueSource(strings = {"1.8.0_392", "17.0.15", "24"})
     void anOldJavaIsRefused(String version) throws Exception {
         Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
 
-        assertRefused(run(home, "server"), "(expected: >= 17)", "set JAVA_HOME");
+        assertRefused(run(home, "server"), "(expected: >= 25)", "set JAVA_HOME");
     }
 
     @ParameterizedTest
@@ -158,7 +158,7 @@ class LauncherInstallationTest {
 
         assertThat(run(home, "get", "k").output())
                 .contains("others can write to it", "Set STORE_CACHE_DIR", "dev.store.cli.Store")
-                .doesNotContain("SharedArchiveFile");
+                .doesNotContain("AOTCache");
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the launcher's training run, which creates the class data sharing (AppCDS) archive, does not touch the
+ * Tests that the launcher's training run, which creates the class archive (AOT cache), does not touch the
  * user's data, although it runs in the environment of the user's node.
  */
 @Timeout(600)
