@@ -19,7 +19,7 @@ final class StatusServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusServer.class);
 
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     StatusServer(List<InetSocketAddress> addresses, Election election, SyncMetrics metrics) throws IOException {
         // The JDK's server takes its limits only from system properties.

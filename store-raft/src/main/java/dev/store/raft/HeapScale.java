@@ -19,7 +19,7 @@ public final class HeapScale {
     static int factor(long heapBytes) {
         // Some collectors report a little less than -Xmx.
         long heaps = (heapBytes / (DEFAULT_HEAP_BYTES / 8) + 1) / 8;
-        return (int) Math.max(1, Math.min(MAX_FACTOR, heaps));
+        return Math.clamp(heaps, 1, MAX_FACTOR);
     }
 
     /** By how much this heap divides buffers and caches; 1 for the default heap and larger ones. */

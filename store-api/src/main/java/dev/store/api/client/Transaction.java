@@ -94,12 +94,11 @@ public final class Transaction implements Op {
 
     private static boolean writes(List<TxnOp> ops) {
         for (TxnOp op : ops) {
-            boolean writes =
-                    switch (op.getOpCase()) {
-                        case PUT, DELETE -> true;
-                        case TXN -> writes(op.getTxn());
-                        case RANGE, OP_NOT_SET -> false;
-                    };
+            boolean writes = switch (op.getOpCase()) {
+                case PUT, DELETE -> true;
+                case TXN -> writes(op.getTxn());
+                case RANGE, OP_NOT_SET -> false;
+            };
             if (writes) {
                 return true;
             }
@@ -109,14 +108,11 @@ public final class Transaction implements Op {
 
     private static TxnOp proto(Op op) {
         TxnOp.Builder builder = TxnOp.newBuilder();
-        if (op instanceof PutOp put) {
-            builder.setPut(put.toProto());
-        } else if (op instanceof DeleteOp delete) {
-            builder.setDelete(delete.toProto());
-        } else if (op instanceof RangeOp range) {
-            builder.setRange(range.toProto());
-        } else {
-            builder.setTxn(((Transaction) Objects.requireNonNull(op, "op")).toProto());
+        switch (Objects.requireNonNull(op, "op")) {
+            case PutOp put -> builder.setPut(put.toProto());
+            case DeleteOp delete -> builder.setDelete(delete.toProto());
+            case RangeOp range -> builder.setRange(range.toProto());
+            case Transaction txn -> builder.setTxn(txn.toProto());
         }
         return builder.build();
     }

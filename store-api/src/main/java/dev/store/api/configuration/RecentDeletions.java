@@ -1,7 +1,7 @@
 package dev.store.api.configuration;
 
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
@@ -12,7 +12,7 @@ final class RecentDeletions {
     static final int MAX_ENTRIES = 100;
 
     /** The entries whose last delivered version is a deletion, oldest first. */
-    private final Set<ConfigName> names = new LinkedHashSet<>();
+    private final SequencedSet<ConfigName> names = new LinkedHashSet<>();
 
     /** Records a delivered version, and passes the oldest deleted entry to {@code forget} if there are too many. */
     void record(ConfigVersion version, Consumer<ConfigName> forget) {
@@ -21,9 +21,7 @@ final class RecentDeletions {
             names.add(version.name());
         }
         if (names.size() > MAX_ENTRIES) {
-            ConfigName oldest = names.iterator().next();
-            names.remove(oldest);
-            forget.accept(oldest);
+            forget.accept(names.removeFirst());
         }
     }
 }

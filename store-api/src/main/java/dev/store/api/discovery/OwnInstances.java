@@ -7,7 +7,7 @@ import dev.store.api.v1.InstanceRef;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -41,7 +41,7 @@ final class OwnInstances {
 
         /** The keys of {@link #byName} that are persistent, oldest first. */
         @GuardedBy("this")
-        final Set<Key> persistent = new LinkedHashSet<>();
+        final SequencedSet<Key> persistent = new LinkedHashSet<>();
 
         @GuardedBy("this")
         final Map<Key, RegisteredInstance> unwanted = new HashMap<>();
@@ -83,9 +83,7 @@ final class OwnInstances {
             shared.unwanted.remove(key);
             shared.persistent.remove(key);
             if (!ephemeral && shared.persistent.add(key) && shared.persistent.size() > MAX_PERSISTENT) {
-                Key oldest = shared.persistent.iterator().next();
-                shared.persistent.remove(oldest);
-                shared.byName.remove(oldest);
+                shared.byName.remove(shared.persistent.removeFirst());
             }
         }
         if (before != null) {

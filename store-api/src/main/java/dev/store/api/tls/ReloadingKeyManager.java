@@ -5,7 +5,7 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -20,7 +20,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
     private static final int VERSIONS_KEPT = 4;
 
     private final Supplier<CertificateAndKey> files;
-    private final Map<String, CertificateAndKey> versions = new LinkedHashMap<>();
+    private final SequencedMap<String, CertificateAndKey> versions = new LinkedHashMap<>();
     private long made;
     private @Nullable CertificateAndKey newest;
     private String name = "";
@@ -36,7 +36,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
             name = "version-" + ++made;
             versions.put(name, present);
             if (versions.size() > VERSIONS_KEPT) {
-                versions.remove(versions.keySet().iterator().next());
+                versions.pollFirstEntry();
             }
         }
         return name;

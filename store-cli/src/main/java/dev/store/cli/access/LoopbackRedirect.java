@@ -30,7 +30,7 @@ final class LoopbackRedirect implements AutoCloseable {
             """;
 
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newFixedThreadPool(4);
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final BlockingQueue<String> response = new ArrayBlockingQueue<>(1);
     private volatile @Nullable String state;
 

@@ -224,7 +224,7 @@ final class Http2Connection implements Closeable {
     }
 
     private static int millis(long millis) {
-        return (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));
+        return Math.clamp(millis, 1, Integer.MAX_VALUE);
     }
 
     @Override

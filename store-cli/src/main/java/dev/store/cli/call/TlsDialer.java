@@ -29,7 +29,7 @@ final class TlsDialer {
             // No server selects the second protocol. It lets this connection pass waiting clients (ADR 0038).
             parameters.setApplicationProtocols(new String[] {HTTP2, "store-operator"});
             socket.setSSLParameters(parameters);
-            socket.setSoTimeout((int) Math.max(1, Math.min(timeoutMillis, Integer.MAX_VALUE)));
+            socket.setSoTimeout(Math.clamp(timeoutMillis, 1, Integer.MAX_VALUE));
             socket.startHandshake();
             return socket;
         } catch (IOException e) {

@@ -75,7 +75,7 @@ public final class RowCache {
     public RowCache(long maxBytes) {
         int slots = Math.toIntExact(Math.max(1, maxBytes / BYTES_PER_SLOT / WAYS) * WAYS);
         long rowBytes = Math.max(0, maxBytes - (long) slots * (Long.BYTES + Integer.BYTES));
-        this.blockBytes = (int) Math.max(1, Math.min(MAX_BLOCK_BYTES, rowBytes / MIN_BLOCKS));
+        this.blockBytes = Math.clamp(rowBytes / MIN_BLOCKS, 1, MAX_BLOCK_BYTES);
         this.blocks = new ByteBuffer[(int) Math.max(1, rowBytes / blockBytes)];
         this.fullSlots = slots;
         this.rowsUntilGrowth = slots > INITIAL_SLOTS ? INITIAL_SLOTS / WAYS : 0;

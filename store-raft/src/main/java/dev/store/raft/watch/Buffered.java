@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /** An element in a watcher's buffer, waiting for the consumer. */
-interface Buffered {
+sealed interface Buffered permits Delivery, Buffered.Mark, Buffered.Entries {
     /** Approximate size in bytes. */
     int bytes();
 

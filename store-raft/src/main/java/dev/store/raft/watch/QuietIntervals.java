@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.RevisionEvents;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * An LRU cache of the revisions in which a large range of keys did not change. Proving that takes a scan of the range, and all
@@ -38,7 +38,7 @@ final class QuietIntervals {
     }
 
     @GuardedBy("this")
-    private final Map<Selection, Interval> intervals = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<Selection, Interval> intervals = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The first revision from this one on that may match the query. */
     synchronized long skip(HistoryQuery query, long revision) {
@@ -58,7 +58,7 @@ final class QuietIntervals {
         }
         intervals.merge(Selection.of(query), new Interval(from, end), Interval::merge);
         if (intervals.size() > MAX_ENTRIES) {
-            intervals.remove(intervals.keySet().iterator().next());
+            intervals.pollFirstEntry();
         }
     }
 }

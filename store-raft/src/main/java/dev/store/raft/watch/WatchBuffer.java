@@ -97,22 +97,18 @@ final class WatchBuffer {
     /** Removes the elements of the next output; null if the buffer is empty. */
     @Nullable
     Taken take(int maxBytes, boolean fragment) {
-        Buffered head = waiting.peekFirst();
-        if (head == null) {
-            return null;
-        }
-        if (head instanceof Buffered.Mark mark) {
-            removeFirst();
-            return () -> mark.output();
-        }
-        if (head instanceof Buffered.Entries entries) {
-            return takeEntries(entries, maxBytes);
-        }
-        Delivery delivery = (Delivery) head;
-        if (fragment && (taken > 0 || delivery.bytes() > maxBytes)) {
-            return takePart(delivery, maxBytes);
-        }
-        return delivery.extent() == Delivery.Extent.WHOLE ? takeWhole(maxBytes) : takeAlone(delivery);
+        return switch (waiting.peekFirst()) {
+            case null -> null;
+            case Buffered.Mark mark -> {
+                removeFirst();
+                yield mark::output;
+            }
+            case Buffered.Entries entries -> takeEntries(entries, maxBytes);
+            case Delivery delivery
+            when fragment && (taken > 0 || delivery.bytes() > maxBytes) -> takePart(delivery, maxBytes);
+            case Delivery delivery ->
+                delivery.extent() == Delivery.Extent.WHOLE ? takeWhole(maxBytes) : takeAlone(delivery);
+        };
     }
 
     private Taken takeEntries(Buffered.Entries entries, int maxBytes) {

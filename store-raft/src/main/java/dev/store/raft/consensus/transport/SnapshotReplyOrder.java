@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 /**
  * Delivers the reply to a part (chunk) of a snapshot only after the leader has recorded that part as awaiting a reply.
  *
- * <p>Ratis 3.3.0 sends a part first and records it afterwards ({@code GrpcLogAppender.installSnapshot}). A reply that
+ * <p>Ratis 3.3.1 sends a part first and records it afterwards ({@code GrpcLogAppender.installSnapshot}). A reply that
  * arrives in between fails the call, and the transfer starts again from the first byte. On a busy machine, a snapshot
  * of thousands of parts may never complete.
  *
@@ -61,7 +61,7 @@ final class SnapshotReplyOrder implements ClientInterceptor {
             synchronized (this) {
                 wanted += moreWanted;
                 recorded += moreRecorded;
-                replies = (int) Math.min(Integer.MAX_VALUE, Math.max(0, Math.min(wanted, recorded)));
+                replies = Math.clamp(Math.min(wanted, recorded), 0, Integer.MAX_VALUE);
                 wanted -= replies;
                 recorded -= replies;
             }

@@ -65,18 +65,16 @@ record Request(int xid, OpCode op, Body body, long memoryBytes) {
 
     /** Fails unless Store's permissions allow this request. Watch events are checked when they are sent. */
     void check(ZnodePermissions permissions) {
-        if (body instanceof Write write) {
-            permissions.require(write.txn);
-        } else if (body instanceof MultiRead multi) {
-            multi.reads.forEach(read -> check(read, permissions));
-        } else if (body instanceof Read read) {
-            check(read, permissions);
-        } else if (body instanceof AddWatch watch) {
-            permissions.requireStat(watch.path);
-        } else if (body instanceof SetWatches watches) {
-            Stream.of(watches.data, watches.exist, watches.child, watches.persistent, watches.recursive)
-                    .flatMap(List::stream)
-                    .forEach(permissions::requireStat);
+        switch (body) {
+            case Write write -> permissions.require(write.txn);
+            case MultiRead multi -> multi.reads.forEach(read -> check(read, permissions));
+            case Read read -> check(read, permissions);
+            case AddWatch watch -> permissions.requireStat(watch.path);
+            case SetWatches watches ->
+                Stream.of(watches.data, watches.exist, watches.child, watches.persistent, watches.recursive)
+                        .flatMap(List::stream)
+                        .forEach(permissions::requireStat);
+            case Empty _, Auth _, FindWatches _ -> {}
         }
     }
 

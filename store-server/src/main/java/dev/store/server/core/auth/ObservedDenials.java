@@ -9,7 +9,7 @@ import dev.store.raft.v1.Failure;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Reports the commands that the state machine allowed only because access control is in {@code observe} mode, and not
@@ -28,7 +28,7 @@ public final class ObservedDenials {
     private final Authorizer authorizer;
 
     /** When the authorizer last reported each message, oldest first. Guarded by this. */
-    private final Map<String, Long> reported = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> reported = new LinkedHashMap<>();
 
     private ObservedDenials(Authorizer authorizer) {
         this.authorizer = authorizer;
@@ -62,7 +62,7 @@ public final class ObservedDenials {
         reported.remove(message);
         reported.put(message, System.nanoTime());
         if (reported.size() > MAX_RECENT) {
-            reported.remove(reported.keySet().iterator().next());
+            reported.pollFirstEntry();
         }
     }
 

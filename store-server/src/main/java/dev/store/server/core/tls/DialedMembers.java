@@ -3,7 +3,7 @@ package dev.store.server.core.tls;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -14,13 +14,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class DialedMembers {
     private static final int MAX_KEPT = 100;
 
-    private final Set<List<X509Certificate>> chains = new LinkedHashSet<>();
+    private final SequencedSet<List<X509Certificate>> chains = new LinkedHashSet<>();
     private final List<Runnable> redials = new CopyOnWriteArrayList<>();
 
     synchronized void add(List<X509Certificate> chain) {
         chains.add(chain);
         if (chains.size() > MAX_KEPT) {
-            chains.remove(chains.iterator().next());
+            chains.removeFirst();
         }
     }
 

@@ -118,24 +118,30 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
             return;
         }
         watching.open.readable();
-        if (output instanceof WatchOutput.Created created) {
-            watching.created = true;
-            // A client that gave no start revision resumes at the revision after this one.
-            long revision = watching.spec.startRevision() == 0 ? created.startRevision() - 1 : created.revision();
-            call().onNext(frame(response(id, revision).setCreated(true)));
-            progress.sent(id, Math.min(revision, created.startRevision() - 1));
-        } else if (output instanceof WatchOutput.Events events) {
-            emit(watching, events);
-        } else if (output instanceof WatchOutput.Progress reached) {
-            boolean requested = progress.reached(id, reached.revision());
-            if (!requested
-                    && !watching.spec.progressInterval().isZero()
-                    && reached.revision() >= watching.spec.startRevision()) {
-                call().onNext(frame(response(id, reached.revision())));
-                progress.sent(id, reached.revision());
+        switch (output) {
+            case WatchOutput.Created created -> {
+                watching.created = true;
+                // A client that gave no start revision resumes at the revision after this one.
+                long revision = watching.spec.startRevision() == 0 ? created.startRevision() - 1 : created.revision();
+                call().onNext(frame(response(id, revision).setCreated(true)));
+                progress.sent(id, Math.min(revision, created.startRevision() - 1));
             }
+            case WatchOutput.Events events -> emit(watching, events);
+            case WatchOutput.Progress reached -> {
+                boolean requested = progress.reached(id, reached.revision());
+                if (!requested
+                        && !watching.spec.progressInterval().isZero()
+                        && reached.revision() >= watching.spec.startRevision()) {
+                    call().onNext(frame(response(id, reached.revision())));
+                    progress.sent(id, reached.revision());
+                }
+            }
+            // etcd has no response for a watch that lags, and no snapshots.
+            case WatchOutput.Lagging _,
+                    WatchOutput.SnapshotEntries _,
+                    WatchOutput.SnapshotComplete _,
+                    WatchOutput.Canceled _ -> {}
         }
-        // etcd has no response for a watch that lags.
         sendProgress(call()::onNext);
     }
 
