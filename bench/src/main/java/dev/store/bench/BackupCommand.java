@@ -151,9 +151,11 @@ final class BackupCommand implements Callable<Integer> {
 
     private static void awaitBackup(LocalCluster cluster, Duration timeout) {
         String end = "\"to_revision\":" + revision(cluster) + ",";
-        Await.until(timeout, Duration.ofSeconds(5), "a backup with " + end, () -> backup(cluster, "list -o json")
-                .output()
-                .contains(end));
+        Await.until(
+                timeout,
+                Duration.ofSeconds(5),
+                "a backup with " + end,
+                () -> backup(cluster, "list -o json").output().contains(end));
     }
 
     /** The command gets the default heap of a node, whatever the size of the machine. */

@@ -39,8 +39,10 @@ class TierTest {
     @Test
     void everyCellOfEveryTierCanBeChecked() {
         for (Tier tier : Tier.values()) {
-            assertThat(tier.pairs()).as(tier.name()).isNotEmpty().allMatch(pair -> pair.workload()
-                    .suits(pair.faults()));
+            assertThat(tier.pairs())
+                    .as(tier.name())
+                    .isNotEmpty()
+                    .allMatch(pair -> pair.workload().suits(pair.faults()));
         }
     }
 }

@@ -40,8 +40,9 @@ class CommandTreeTest {
 
             assertThat(run.exitCode()).as(name).isEqualTo(ExitCode.OK);
             assertThat(run.out()).as(name).contains("Usage: " + name);
-            assertThat(run.out().lines()).as(name).allSatisfy(line -> assertThat(line.length())
-                    .isLessThanOrEqualTo(110));
+            assertThat(run.out().lines())
+                    .as(name)
+                    .allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(110));
             for (ArgSpec argument : command.getCommandSpec().args()) {
                 assertThat(argument.hidden() || argument.description().length > 0)
                         .as(name + " " + argument)
@@ -240,9 +241,10 @@ class CommandTreeTest {
 
     @Test
     void eachCommandIsRegisteredUnderItsName() {
-        CommandTree.build(new CommandRun().context()).getSubcommands().forEach((word, command) -> assertThat(
-                        command.getCommandSpec().names())
-                .contains(word));
+        CommandTree.build(new CommandRun().context())
+                .getSubcommands()
+                .forEach((word, command) ->
+                        assertThat(command.getCommandSpec().names()).contains(word));
     }
 
     @Test

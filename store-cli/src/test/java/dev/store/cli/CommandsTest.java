@@ -180,10 +180,12 @@ class CommandsTest {
 
     @Test
     void putShowsThePreviousValue() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getPutMethod(), q -> PutResponse.newBuilder()
-                .setHeader(HEADER)
-                .setResult(PutResult.newBuilder().setPrevious(entry("k", "old")))
-                .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                KVGrpc.getPutMethod(),
+                q -> PutResponse.newBuilder()
+                        .setHeader(HEADER)
+                        .setResult(PutResult.newBuilder().setPrevious(entry("k", "old")))
+                        .build()))) {
             assertThat(CommandRun.against(member.endpoint())
                             .run("put", "k", "v", "--prev")
                             .out())
@@ -216,8 +218,9 @@ class CommandsTest {
 
     @Test
     void delNeedsAllForEveryKey() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(KVGrpc.getDeleteMethod(), q -> DeleteResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                KVGrpc.getDeleteMethod(),
+                q -> DeleteResponse.newBuilder()
                         .setHeader(HEADER)
                         .setResult(DeleteResult.newBuilder().setDeleted(2))
                         .build()))) {
@@ -267,13 +270,19 @@ class CommandsTest {
 
     @Test
     void rangePrintsJsonKeysAndCounts() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getRangeMethod(), q -> RangeResponse.newBuilder()
-                .setHeader(HEADER)
-                .setResult(
-                        q.getRange().getCountOnly()
-                                ? RangeResult.newBuilder().setRevision(42).setCount(7)
-                                : RangeResult.newBuilder().setRevision(42).addEntries(entry("a\n", "1")))
-                .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                KVGrpc.getRangeMethod(),
+                q -> RangeResponse.newBuilder()
+                        .setHeader(HEADER)
+                        .setResult(
+                                q.getRange().getCountOnly()
+                                        ? RangeResult.newBuilder()
+                                                .setRevision(42)
+                                                .setCount(7)
+                                        : RangeResult.newBuilder()
+                                                .setRevision(42)
+                                                .addEntries(entry("a\n", "1")))
+                        .build()))) {
             assertThat(CommandRun.against(member.endpoint())
                             .run("range", "a", "--prefix", "-o", "json", "--keys-only")
                             .out())
@@ -293,10 +302,13 @@ class CommandsTest {
 
     @Test
     void txnReportsWhetherItsComparisonsSucceeded() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(unary(KVGrpc.getTxnMethod(), q -> TxnResponse.newBuilder()
-                .setHeader(HEADER)
-                .setResult(TxnResult.newBuilder().setSucceeded(q.getTxn().getComparesCount() == 0))
-                .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                KVGrpc.getTxnMethod(),
+                q -> TxnResponse.newBuilder()
+                        .setHeader(HEADER)
+                        .setResult(
+                                TxnResult.newBuilder().setSucceeded(q.getTxn().getComparesCount() == 0))
+                        .build()))) {
             CommandRun held = CommandRun.against(member.endpoint())
                     .withInput("\nput a b\n")
                     .run("txn");
@@ -315,8 +327,9 @@ class CommandsTest {
 
     @Test
     void leaseGrantPrintsTheIdForScripts() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(LeaseGrpc.getGrantMethod(), q -> LeaseGrantResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                LeaseGrpc.getGrantMethod(),
+                q -> LeaseGrantResponse.newBuilder()
                         .setHeader(HEADER)
                         .setLeaseId(Long.MAX_VALUE)
                         .setTtlMs(q.getTtlMs())

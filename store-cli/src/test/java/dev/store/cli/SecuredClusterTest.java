@@ -54,9 +54,11 @@ class SecuredClusterTest {
                         .trustManager(caBundle.toTempCertChainPem())
                         .clientAuth(clients)
                         .build(),
-                unary(KVGrpc.getGetMethod(), request -> GetResponse.newBuilder()
-                        .setEntry(KeyValue.newBuilder().setKey(request.getKey()))
-                        .build()));
+                unary(
+                        KVGrpc.getGetMethod(),
+                        request -> GetResponse.newBuilder()
+                                .setEntry(KeyValue.newBuilder().setKey(request.getKey()))
+                                .build()));
     }
 
     private X509Bundle issued(String subject, String host, Duration left) throws Exception {

@@ -117,9 +117,12 @@ final class ConfigImporter {
     private void delete(ConfigEntry entry, Problems problems) {
         String action = "delete the entry " + entry.getKey().getGroup() + "/"
                 + entry.getKey().getName();
-        StoreCalls.await(context.writes().toStore(action, () -> context.store()
-                .delete(entry)
-                .thenAccept(response -> report(response.getWarningsList(), problems))));
+        StoreCalls.await(context.writes()
+                .toStore(
+                        action,
+                        () -> context.store()
+                                .delete(entry)
+                                .thenAccept(response -> report(response.getWarningsList(), problems))));
     }
 
     /** One request is atomic. Several are validated first, so that an invalid key never leaves a partial change. */
@@ -131,9 +134,12 @@ final class ConfigImporter {
         for (List<ConfigDraft> batch : batches) {
             List<String> names =
                     batch.stream().map(draft -> draft.getKey().getName()).toList();
-            StoreCalls.await(context.writes().toStore("publish " + group + " " + names, () -> context.store()
-                    .publish(batch, false)
-                    .thenAccept(response -> report(response.getWarningsList(), problems))));
+            StoreCalls.await(context.writes()
+                    .toStore(
+                            "publish " + group + " " + names,
+                            () -> context.store()
+                                    .publish(batch, false)
+                                    .thenAccept(response -> report(response.getWarningsList(), problems))));
         }
     }
 

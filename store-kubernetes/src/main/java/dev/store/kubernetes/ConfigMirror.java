@@ -66,9 +66,11 @@ final class ConfigMirror implements Reconciler {
         changed = listener;
         maps.onChange(Cache::metaNamespaceKeyFunc, listener);
         // A change to one ConfigMap can release entries to another.
-        maps.onChange(ConfigMirror::destination, destination -> publishers.apply(destination).stream()
-                .map(Cache::metaNamespaceKeyFunc)
-                .forEach(listener));
+        maps.onChange(
+                ConfigMirror::destination,
+                destination -> publishers.apply(destination).stream()
+                        .map(Cache::metaNamespaceKeyFunc)
+                        .forEach(listener));
         maps.start();
     }
 

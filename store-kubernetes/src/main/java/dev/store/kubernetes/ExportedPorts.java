@@ -210,7 +210,8 @@ final class ExportedPorts {
     }
 
     private Stream<Port> named(String name) {
-        return instances.stream().flatMap(instance -> instance.ports().stream()).filter(port -> port.getName()
-                .equals(name));
+        return instances.stream()
+                .flatMap(instance -> instance.ports().stream())
+                .filter(port -> port.getName().equals(name));
     }
 }

@@ -150,13 +150,12 @@ final class InstanceMapping {
             boolean serving =
                     requireNonNullElse(conditions.getServing(), requireNonNullElse(conditions.getReady(), true));
             String zone = requireNonNullElse(endpoint.getZone(), "");
-            Optional<Instance.Builder> found =
-                    switch (settings.address()) {
-                        case ImportSettings.NODE_PORT -> node(endpoint, List.of("ExternalIP", "InternalIP"));
-                        case ImportSettings.NODE_PORT_INTERNAL -> node(endpoint, List.of("InternalIP"));
-                        case ImportSettings.LOAD_BALANCER, ImportSettings.INGRESS -> pod(endpoint, ports, "");
-                        default -> pod(endpoint, ports, settings.versionLabel());
-                    };
+            Optional<Instance.Builder> found = switch (settings.address()) {
+                case ImportSettings.NODE_PORT -> node(endpoint, List.of("ExternalIP", "InternalIP"));
+                case ImportSettings.NODE_PORT_INTERNAL -> node(endpoint, List.of("InternalIP"));
+                case ImportSettings.LOAD_BALANCER, ImportSettings.INGRESS -> pod(endpoint, ports, "");
+                default -> pod(endpoint, ports, settings.versionLabel());
+            };
             found.ifPresent(instance -> add(
                     instance.setZone(zone.isEmpty() || Names.isStoreName(zone) ? zone : Names.labelValue(zone))
                             .setDraining(requireNonNullElse(conditions.getTerminating(), false)),

@@ -44,8 +44,9 @@ record OwnedObjects<T extends HasMetadata>(
         T current = api.withName(name).get();
         T desired = build.apply(Optional.ofNullable(current).filter(Ownership::isExported));
         if (current == null) {
-            return context.writes().toKubernetes("create", desired, object -> api.resource(object)
-                    .create());
+            return context.writes()
+                    .toKubernetes(
+                            "create", desired, object -> api.resource(object).create());
         }
         if (!hasSameSource(current, desired)) {
             problems.about(current);
@@ -72,8 +73,9 @@ record OwnedObjects<T extends HasMetadata>(
             current.getMetadata()
                     .getAnnotations()
                     .put(Labels.REFRESHED, current.getMetadata().getResourceVersion());
-            context.writes().toKubernetes("update", current, object -> api.resource(object)
-                    .update());
+            context.writes()
+                    .toKubernetes(
+                            "update", current, object -> api.resource(object).update());
         }
     }
 

@@ -72,8 +72,9 @@ final class ProblemReporter {
                 .build();
         var api = context.kubernetes().v1().events().inNamespace(meta.getNamespace());
         try {
-            context.writes().toKubernetes("create", event, created -> api.resource(created)
-                    .create());
+            context.writes()
+                    .toKubernetes(
+                            "create", event, created -> api.resource(created).create());
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
                 throw e;

@@ -138,8 +138,11 @@ final class RelatedCaches implements AutoCloseable {
             pod.setSpec(null);
             pod.setStatus(null);
         };
-        return watch("pods", kubernetes.pods().inNamespace(namespace), trim, pod -> pod.getMetadata()
-                .getLabels());
+        return watch(
+                "pods",
+                kubernetes.pods().inNamespace(namespace),
+                trim,
+                pod -> pod.getMetadata().getLabels());
     }
 
     private Watched<Node> watchNodes() {

@@ -206,8 +206,9 @@ final class ServiceImporter implements Reconciler {
 
     /** A Service with its last valid annotations, if they put it into this Store service. */
     private Optional<Service> lastValidIn(String name, Service service) {
-        return lastValid.of(service).filter(last -> InstanceMapping.storeName(last)
-                .equals(name));
+        return lastValid
+                .of(service)
+                .filter(last -> InstanceMapping.storeName(last).equals(name));
     }
 
     /** Empty while the objects that the Service's annotations need are not listed. */
@@ -253,8 +254,10 @@ final class ServiceImporter implements Reconciler {
     }
 
     private CompletableFuture<?> disableProtection(String name, ServicePolicy policy) {
-        return context.writes().toStore("disable the protection threshold of " + name, () -> context.store()
-                .setPolicy(name, policy.toBuilder().setProtectPercent(0)));
+        return context.writes()
+                .toStore(
+                        "disable the protection threshold of " + name,
+                        () -> context.store().setPolicy(name, policy.toBuilder().setProtectPercent(0)));
     }
 
     private CompletableFuture<?> register(
@@ -275,8 +278,9 @@ final class ServiceImporter implements Reconciler {
                 .addResults(
                         CheckState.newBuilder().setName(InstanceMapping.CHECK).setStatus(wanted.status()));
         return context.writes()
-                .toStore("register " + instance.getService() + " " + instance.getId(), () -> context.store()
-                        .register(request));
+                .toStore(
+                        "register " + instance.getService() + " " + instance.getId(),
+                        () -> context.store().register(request));
     }
 
     /**
@@ -307,8 +311,9 @@ final class ServiceImporter implements Reconciler {
                 .setId(instance.getId())
                 .setRegistration(context.ownership().syncName());
         return context.writes()
-                .toStore("deregister " + instance.getService() + " " + instance.getId(), () -> context.store()
-                        .deregister(ref));
+                .toStore(
+                        "deregister " + instance.getService() + " " + instance.getId(),
+                        () -> context.store().deregister(ref));
     }
 
     /** Writes concurrently. A write that Store rejects, for example over a quota, does not stop the others. */

@@ -148,9 +148,10 @@ class ClientCasesTest {
                     .forEachEntry((service, policy) ->
                             client.config().publish(policy(service, policy)).join());
             JsonNode canary = given.path("canary");
-            canary.path("labels").forEachEntry((name, value) -> client.config()
-                    .startGray(policy("s", canary.get("policy")), GrayRule.label(name, value.asText()))
-                    .join());
+            canary.path("labels")
+                    .forEachEntry((name, value) -> client.config()
+                            .startGray(policy("s", canary.get("policy")), GrayRule.label(name, value.asText()))
+                            .join());
             BalancerOptions options = BalancerOptions.DEFAULT.inZone(
                     caller.path("zone").asText(), caller.path("region").asText());
 

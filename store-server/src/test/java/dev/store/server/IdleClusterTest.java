@@ -39,8 +39,10 @@ class IdleClusterTest {
         try (TestCluster cluster = TestCluster.launch(directory, 3, RARE_HEARTBEATS)) {
             electFirstLeader(cluster);
             // A founder that started after the election waits for the leader's next retry, up to 15 s.
-            TestCluster.await("every member knows the leader", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.server().replica().info().leader() != null));
+            TestCluster.await(
+                    "every member knows the leader",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.server().replica().info().leader() != null));
             cluster.awaitReady();
             List<StoreClient> members = new ArrayList<>();
             for (Node node : cluster.nodes()) {

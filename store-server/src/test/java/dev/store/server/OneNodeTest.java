@@ -228,10 +228,12 @@ class OneNodeTest {
                 call("page bytes", () -> node.kv().range(range(prefix("p"), r -> r.setMaxBytes(Limits.PAGE_BYTES)))),
                 call("lease", () -> node.leases().grant(grant(Limits.LEASE_TTL_MIN.toMillis()))),
                 call("long lease", () -> node.leases().grant(grant(Limits.LEASE_TTL_MAX.toMillis()))),
-                call("name", () -> node.kv()
-                        .put(put(key("k"), value(1)).toBuilder()
-                                .setNamespace("n".repeat(Limits.NAME_CHARACTERS))
-                                .build())));
+                call(
+                        "name",
+                        () -> node.kv()
+                                .put(put(key("k"), value(1)).toBuilder()
+                                        .setNamespace("n".repeat(Limits.NAME_CHARACTERS))
+                                        .build())));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -247,53 +249,89 @@ class OneNodeTest {
                 bad(ErrorCode.TOO_LARGE, "request: ", () -> node.kv().txn(largeTxn())),
                 bad(ErrorCode.TOO_LARGE, "129", () -> node.kv().txn(txn(129))),
                 bad(ErrorCode.INVALID_ARGUMENT, "key: empty", () -> node.kv().put(put(ByteString.EMPTY, value(1)))),
-                bad(ErrorCode.INVALID_ARGUMENT, "keys: not set", () -> node.kv()
-                        .range(RangeRequest.getDefaultInstance())),
-                bad(ErrorCode.INVALID_ARGUMENT, "span.start: \"b\"", () -> node.kv()
-                        .range(range(span("b", "a")))),
-                bad(ErrorCode.INVALID_ARGUMENT, "revision: -1", () -> node.kv()
-                        .get(GetRequest.newBuilder()
-                                .setKey(key("k"))
-                                .setRevision(-1)
-                                .build())),
-                bad(ErrorCode.FUTURE_REVISION, "1000000", () -> node.kv()
-                        .get(GetRequest.newBuilder()
-                                .setKey(key("k"))
-                                .setRevision(1_000_000)
-                                .build())),
-                bad(ErrorCode.FUTURE_REVISION, "1000000", () -> node.kv()
-                        .compact(CompactRequest.newBuilder()
-                                .setRevision(1_000_000)
-                                .build())),
-                bad(ErrorCode.INVALID_ARGUMENT, "limit: 10001", () -> node.kv()
-                        .range(range(prefix("p"), r -> r.setLimit(10_001)))),
-                bad(ErrorCode.INVALID_ARGUMENT, "max_bytes: 4194305", () -> node.kv()
-                        .range(range(prefix("p"), r -> r.setMaxBytes(4_194_305)))),
-                bad(ErrorCode.LEASE_NOT_FOUND, "4711", () -> node.kv()
-                        .put(PutRequest.newBuilder()
-                                .setPut(Put.newBuilder().setKey(key("k")).setLeaseId(4711))
-                                .build())),
-                bad(ErrorCode.LEASE_NOT_FOUND, "4711", () -> node.leases()
-                        .timeToLive(LeaseTimeToLiveRequest.newBuilder()
-                                .setLeaseId(4711)
-                                .build())),
-                bad(ErrorCode.INVALID_ARGUMENT, "ttl_ms: 999", () -> node.leases()
-                        .grant(grant(999))),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "keys: not set",
+                        () -> node.kv().range(RangeRequest.getDefaultInstance())),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "span.start: \"b\"",
+                        () -> node.kv().range(range(span("b", "a")))),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "revision: -1",
+                        () -> node.kv()
+                                .get(GetRequest.newBuilder()
+                                        .setKey(key("k"))
+                                        .setRevision(-1)
+                                        .build())),
+                bad(
+                        ErrorCode.FUTURE_REVISION,
+                        "1000000",
+                        () -> node.kv()
+                                .get(GetRequest.newBuilder()
+                                        .setKey(key("k"))
+                                        .setRevision(1_000_000)
+                                        .build())),
+                bad(
+                        ErrorCode.FUTURE_REVISION,
+                        "1000000",
+                        () -> node.kv()
+                                .compact(CompactRequest.newBuilder()
+                                        .setRevision(1_000_000)
+                                        .build())),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "limit: 10001",
+                        () -> node.kv().range(range(prefix("p"), r -> r.setLimit(10_001)))),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "max_bytes: 4194305",
+                        () -> node.kv().range(range(prefix("p"), r -> r.setMaxBytes(4_194_305)))),
+                bad(
+                        ErrorCode.LEASE_NOT_FOUND,
+                        "4711",
+                        () -> node.kv()
+                                .put(PutRequest.newBuilder()
+                                        .setPut(Put.newBuilder()
+                                                .setKey(key("k"))
+                                                .setLeaseId(4711))
+                                        .build())),
+                bad(
+                        ErrorCode.LEASE_NOT_FOUND,
+                        "4711",
+                        () -> node.leases()
+                                .timeToLive(LeaseTimeToLiveRequest.newBuilder()
+                                        .setLeaseId(4711)
+                                        .build())),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "ttl_ms: 999",
+                        () -> node.leases().grant(grant(999))),
                 bad(ErrorCode.DUPLICATE_KEY, "", () -> node.kv().txn(duplicate())),
-                bad(ErrorCode.INVALID_ARGUMENT, "namespace: \"No\"", () -> node.kv()
-                        .put(put(key("k"), value(1)).toBuilder()
-                                .setNamespace("No")
-                                .build())),
-                bad(ErrorCode.INVALID_ARGUMENT, "operation.client_id: 0", () -> node.kv()
-                        .put(put(key("k"), value(1)).toBuilder()
-                                .setOperation(OperationId.newBuilder().setSequence(1))
-                                .build())),
-                bad(ErrorCode.REVISION_NOT_REACHED, "", () -> node.kv()
-                        .withDeadlineAfter(2, TimeUnit.SECONDS)
-                        .get(GetRequest.newBuilder()
-                                .setKey(key("k"))
-                                .setRead(ReadOptions.newBuilder().setAtLeastRevision(1_000_000))
-                                .build())));
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "namespace: \"No\"",
+                        () -> node.kv()
+                                .put(put(key("k"), value(1)).toBuilder()
+                                        .setNamespace("No")
+                                        .build())),
+                bad(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "operation.client_id: 0",
+                        () -> node.kv()
+                                .put(put(key("k"), value(1)).toBuilder()
+                                        .setOperation(OperationId.newBuilder().setSequence(1))
+                                        .build())),
+                bad(
+                        ErrorCode.REVISION_NOT_REACHED,
+                        "",
+                        () -> node.kv()
+                                .withDeadlineAfter(2, TimeUnit.SECONDS)
+                                .get(GetRequest.newBuilder()
+                                        .setKey(key("k"))
+                                        .setRead(ReadOptions.newBuilder().setAtLeastRevision(1_000_000))
+                                        .build())));
     }
 
     @ParameterizedTest(name = "{0} {1}")

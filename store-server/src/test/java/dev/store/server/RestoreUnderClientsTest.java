@@ -168,9 +168,11 @@ class RestoreUnderClientsTest {
 
             restoreAs("second");
 
-            TestCluster.await("its end", () -> live.version("shop/later")
-                    .filter(version -> !version.deleted())
-                    .isEmpty());
+            TestCluster.await(
+                    "its end",
+                    () -> live.version("shop/later")
+                            .filter(version -> !version.deleted())
+                            .isEmpty());
             awaitText(live, "v: saved");
         }
     }
@@ -202,9 +204,11 @@ class RestoreUnderClientsTest {
     }
 
     private static void awaitText(LiveConfig live, String text) {
-        TestCluster.await(text, () -> live.version("shop/prices")
-                .filter(version -> version.text().equals(text))
-                .isPresent());
+        TestCluster.await(
+                text,
+                () -> live.version("shop/prices")
+                        .filter(version -> version.text().equals(text))
+                        .isPresent());
     }
 
     @Test

@@ -105,8 +105,10 @@ class ThreeNodesTest {
 
         cluster.restart(old);
         assertThat(get(old, "k").getEntry().getValue().toStringUtf8()).isEqualTo("after");
-        TestCluster.await("all members at the same revision", () -> cluster.nodes().stream()
-                .allMatch(node -> node.revision() == put.getHeader().getRevision()));
+        TestCluster.await(
+                "all members at the same revision",
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> node.revision() == put.getHeader().getRevision()));
         assertThat(cluster.nodes().stream()
                         .map(node -> node.maintenance()
                                 .hash(HashRequest.newBuilder()

@@ -66,8 +66,9 @@ class WritesToLeaderTest {
     }
 
     private void awaitLeader(StoreClient store) {
-        TestCluster.await("ten writes in a row at the leader", () -> membersOfWrites(store, 10)
-                .equals(Set.of(id(cluster.leader()))));
+        TestCluster.await(
+                "ten writes in a row at the leader",
+                () -> membersOfWrites(store, 10).equals(Set.of(id(cluster.leader()))));
     }
 
     private List<TestCluster.Node> followers() {

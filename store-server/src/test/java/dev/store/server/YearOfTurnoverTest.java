@@ -70,8 +70,10 @@ class YearOfTurnoverTest {
     void recordsViewsAndBudgetsReturnToTheirStartingSize() {
         try (StoreClient client = node.connect()) {
             // The built-in znodes count as soon as the loaded views have been measured.
-            awaitValue("the first budgets in use", Set.of("znodes"), () -> budgetsInUse()
-                    .keySet());
+            awaitValue(
+                    "the first budgets in use",
+                    Set.of("znodes"),
+                    () -> budgetsInUse().keySet());
             Map<String, Long> budgets = Map.of("znodes", budgetsInUse().get("znodes"));
             // The first week creates what is needed only once, such as the metrics of each method.
             week(client, "first");
@@ -117,9 +119,11 @@ class YearOfTurnoverTest {
         create(client.namespace(preview), preview, name);
         DeleteNamespaceRequest deletion =
                 DeleteNamespaceRequest.newBuilder().setNamespace(preview).build();
-        TestCluster.await("the deletion", () -> NamespacesGrpc.newBlockingStub(node.channel())
-                .delete(deletion)
-                .getDone());
+        TestCluster.await(
+                "the deletion",
+                () -> NamespacesGrpc.newBlockingStub(node.channel())
+                        .delete(deletion)
+                        .getDone());
         node.advanceClock(Duration.ofDays(7));
     }
 

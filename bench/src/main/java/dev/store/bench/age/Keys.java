@@ -41,8 +41,9 @@ final class Keys implements AutoCloseable {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(VALUE)
                 .build();
-        return connections.request(0, KVGrpc.getPutMethod(), put, TIMEOUT).thenApply(done -> done.getHeader()
-                .getRevision());
+        return connections
+                .request(0, KVGrpc.getPutMethod(), put, TIMEOUT)
+                .thenApply(done -> done.getHeader().getRevision());
     }
 
     void fill(String prefix, int keys) {

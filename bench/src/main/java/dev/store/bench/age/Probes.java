@@ -36,10 +36,12 @@ final class Probes implements AutoCloseable {
             get("Spring: poll the configuration", "/spring/web/default", "blue");
             byName.put("Java: subscribe to a service", this::subscribe);
         }
-        byName.put("etcd: resume a watch of 10 keys", () -> keys.resume("few/", index)
-                .equals("few/0"));
-        byName.put("etcd: resume a watch of 10,000 keys", () -> keys.resume("many/", index)
-                .equals("many/0"));
+        byName.put(
+                "etcd: resume a watch of 10 keys",
+                () -> keys.resume("few/", index).equals("few/0"));
+        byName.put(
+                "etcd: resume a watch of 10,000 keys",
+                () -> keys.resume("many/", index).equals("many/0"));
         byName.put("etcd: list 10 keys among the deleted ones", () -> keys.list("queue/") == FEW_KEYS);
     }
 
@@ -73,11 +75,13 @@ final class Probes implements AutoCloseable {
     }
 
     private void get(String name, String path, String expected) {
-        byName.put(name, () -> http.send(0, "GET", path, "")
-                .orTimeout(1, TimeUnit.MINUTES)
-                .join()
-                .body()
-                .contains(expected));
+        byName.put(
+                name,
+                () -> http.send(0, "GET", path, "")
+                        .orTimeout(1, TimeUnit.MINUTES)
+                        .join()
+                        .body()
+                        .contains(expected));
     }
 
     private boolean subscribe() {

@@ -43,9 +43,10 @@ final class ComparePage {
     private String describeSetup() {
         ComparisonConfig setup = results.setup();
         StringBuilder html = new StringBuilder("<ul>");
-        setup.peers().forEach(peer -> html.append("<li>")
-                .append(Html.escape(peer.label() + ": " + peer.description()))
-                .append("</li>"));
+        setup.peers()
+                .forEach(peer -> html.append("<li>")
+                        .append(Html.escape(peer.label() + ": " + peer.description()))
+                        .append("</li>"));
         html.append(String.format(
                 "<li>The load generator and the nodes share one machine, and one cluster runs at a time."
                         + " All systems sync to disk (fsync). Keys have 8 bytes and are drawn from %d; values have"

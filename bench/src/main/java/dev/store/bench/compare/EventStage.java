@@ -47,16 +47,15 @@ final class EventStage {
     void measure(SystemUnderTest system, Job job) {
         progress.printf("bench: block %d, %s: %s%n", block, system.label(), job.label());
         try (Cluster cluster = system.start(setup.home())) {
-            Optional<Double> value =
-                    switch (job.type()) {
-                        case EXPIRY -> expiry(system, cluster, job.count());
-                        case RECOVERY_POLLING -> Optional.of(recovery(system, cluster, POLL_TIMEOUT));
-                        case RECOVERY_BLOCKING -> Optional.of(recovery(system, cluster, MAX_DURATION));
-                        case STARTUP -> Optional.of(startUp(system, cluster, job.count()));
-                        case MEMORY -> Optional.of(memory(system, cluster, job.count()));
-                        case MEMORY_WATCHED -> memoryWatched(system, cluster, job.count());
-                        default -> throw new IllegalArgumentException(job.label() + " is not a one-time event");
-                    };
+            Optional<Double> value = switch (job.type()) {
+                case EXPIRY -> expiry(system, cluster, job.count());
+                case RECOVERY_POLLING -> Optional.of(recovery(system, cluster, POLL_TIMEOUT));
+                case RECOVERY_BLOCKING -> Optional.of(recovery(system, cluster, MAX_DURATION));
+                case STARTUP -> Optional.of(startUp(system, cluster, job.count()));
+                case MEMORY -> Optional.of(memory(system, cluster, job.count()));
+                case MEMORY_WATCHED -> memoryWatched(system, cluster, job.count());
+                default -> throw new IllegalArgumentException(job.label() + " is not a one-time event");
+            };
             if (value.isEmpty()) {
                 results.markUnsupported(system, job);
                 progress.printf("bench: %s: %s: this system has no equivalent workload%n", system.label(), job.label());

@@ -359,15 +359,17 @@ final class FleetRun implements AutoCloseable {
             }
             after = period.lastRevision;
         }
-        healthChanges.orElse(Map.of()).forEach((id, millis) -> periods.stream()
-                .filter(period -> millis <= period.endMillis)
-                .findFirst()
-                .filter(period -> period.healthy.containsKey(id))
-                .map(period -> expired.get(period.row))
-                .ifPresent(ids -> {
-                    ids.add(id);
-                    describeExpiry(ids, id + " last changed its health at " + Instant.ofEpochMilli(millis));
-                }));
+        healthChanges
+                .orElse(Map.of())
+                .forEach((id, millis) -> periods.stream()
+                        .filter(period -> millis <= period.endMillis)
+                        .findFirst()
+                        .filter(period -> period.healthy.containsKey(id))
+                        .map(period -> expired.get(period.row))
+                        .ifPresent(ids -> {
+                            ids.add(id);
+                            describeExpiry(ids, id + " last changed its health at " + Instant.ofEpochMilli(millis));
+                        }));
         expired.forEach(
                 (row, ids) -> put(row, history.isPresent() && healthChanges.isPresent() ? ids.size() : Row.TIMED_OUT));
         generator.get(generator::takeFailures).forEach(progress);

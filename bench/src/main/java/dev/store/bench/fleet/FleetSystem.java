@@ -13,13 +13,12 @@ enum FleetSystem {
     ETCD;
 
     Application application(Client client, Profile profile, FleetOptions options) {
-        Registrar registrar =
-                switch (this) {
-                    case STORE, STORE_RELEASED -> new StoreRegistrar(client, profile);
-                    case ETCD, STORE_ETCD -> new EtcdRegistrar(client, profile);
-                    case STORE_CONSUL -> HttpRegistrar.consul(client, profile);
-                    case STORE_EUREKA -> HttpRegistrar.eureka(client, profile);
-                };
+        Registrar registrar = switch (this) {
+            case STORE, STORE_RELEASED -> new StoreRegistrar(client, profile);
+            case ETCD, STORE_ETCD -> new EtcdRegistrar(client, profile);
+            case STORE_CONSUL -> HttpRegistrar.consul(client, profile);
+            case STORE_EUREKA -> HttpRegistrar.eureka(client, profile);
+        };
         if (options.heartbeatsOnly) {
             return new Application(profile, client, registrar, null);
         }

@@ -95,11 +95,14 @@ public final class RegionsBenchmark implements AutoCloseable {
     /** Returns the delays from the start of an instance's update until a subscriber whose service has failed over has it. */
     public PropagationDelay instanceChanges(int times) {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        try (ServiceWatch watch = regions.target.services().watch(PROBE, update -> update.changed()
-                .forEach(instance -> {
-                    begun.complete(true);
-                    arrived(instance.version());
-                }))) {
+        try (ServiceWatch watch = regions.target
+                .services()
+                .watch(
+                        PROBE,
+                        update -> update.changed().forEach(instance -> {
+                            begun.complete(true);
+                            arrived(instance.version());
+                        }))) {
             begun.orTimeout(1, TimeUnit.MINUTES).join();
             return delays(times, change -> register(regions.source, PROBE, change));
         }

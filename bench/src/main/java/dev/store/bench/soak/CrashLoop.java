@@ -45,8 +45,10 @@ final class CrashLoop {
                     lookUp("resolve", this::resolve);
                     lookUp("balancer", () -> pickAll(balancer));
                     lookUp("dns", () -> clients.dns(number, SERVICE));
-                    lookUp("consul", () -> clients.get(number, "/v1/health/service/" + SERVICE + "?passing")
-                            .ok());
+                    lookUp(
+                            "consul",
+                            () -> clients.get(number, "/v1/health/service/" + SERVICE + "?passing")
+                                    .ok());
                 }),
                 new Activity("dns", 1_000, number -> {
                     Activity.expect(clients.dns(number, SERVICE), HEALTHY);

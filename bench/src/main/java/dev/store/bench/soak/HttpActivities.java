@@ -36,18 +36,29 @@ final class HttpActivities {
         String poll = QUIET + "?recurse&wait=1s&index="
                 + clients.get(0, QUIET + "?recurse").index();
         return List.of(
-                new Activity("json", 2_000, Activity.turnover(LIVE, this::json, number -> clients.store()
-                        .kv()
-                        .delete("json/" + number)
-                        .join())),
+                new Activity(
+                        "json",
+                        2_000,
+                        Activity.turnover(
+                                LIVE,
+                                this::json,
+                                number -> clients.store()
+                                        .kv()
+                                        .delete("json/" + number)
+                                        .join())),
                 new Activity("consul", 3_000, Activity.turnover(LIVE, this::consul, this::leaveConsul)),
                 new Activity(
                         "consul-poll",
                         1_000,
                         number -> Activity.expect(clients.get(number, poll).ok(), "quiet/key")),
-                new Activity("eureka", 3_000, Activity.turnover(LIVE, this::eureka, number -> clients.http(
-                                number, "DELETE", eurekaInstance(number), "")
-                        .okOrAbsent())),
+                new Activity(
+                        "eureka",
+                        3_000,
+                        Activity.turnover(
+                                LIVE,
+                                this::eureka,
+                                number -> clients.http(number, "DELETE", eurekaInstance(number), "")
+                                        .okOrAbsent())),
                 new Activity(
                         "spring",
                         3_000,

@@ -46,9 +46,13 @@ final class StoreActivities {
         store.config().follow().group("entries").start(change -> entryEvents.incrementAndGet());
         store.services().watchAll(update -> serviceEvents.incrementAndGet());
         return List.of(
-                new Activity("keys", 250, Activity.turnover(200, this::putKey, number -> store.kv()
-                        .delete("keys/" + number)
-                        .join())),
+                new Activity(
+                        "keys",
+                        250,
+                        Activity.turnover(
+                                200,
+                                this::putKey,
+                                number -> store.kv().delete("keys/" + number).join())),
                 new Activity(
                         "entries",
                         1_000,
@@ -104,9 +108,10 @@ final class StoreActivities {
                         .join();
                 ServiceBalancer balancer = store.services().balancer(service, BalancerOptions.DEFAULT)) {
             await(balancer.ready());
-            Await.until(Clients.TIMEOUT, "an instance of " + service, () -> !Objects.requireNonNull(balancer.state())
-                    .instances()
-                    .isEmpty());
+            Await.until(
+                    Clients.TIMEOUT,
+                    "an instance of " + service,
+                    () -> !Objects.requireNonNull(balancer.state()).instances().isEmpty());
             balancer.pick().succeeded();
         }
     }

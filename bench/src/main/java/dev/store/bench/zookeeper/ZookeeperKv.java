@@ -29,13 +29,15 @@ final class ZookeeperKv {
 
     /** Returns a workload that sets the data of znodes. It first creates them if they do not exist. */
     Workload put(String name) {
-        Workload puts = Workload.of(name, (client, done) -> sessions.of(client)
-                .setData(
-                        nextPath(),
-                        data.value().toByteArray(),
-                        -1,
-                        (code, path, context, stat) -> ResultCodes.complete(code, done),
-                        null));
+        Workload puts = Workload.of(
+                name,
+                (client, done) -> sessions.of(client)
+                        .setData(
+                                nextPath(),
+                                data.value().toByteArray(),
+                                -1,
+                                (code, path, context, stat) -> ResultCodes.complete(code, done),
+                                null));
         return new Workload() {
             @Override
             public String name() {

@@ -51,12 +51,13 @@ class ApplicationIT {
         Profile profile = new Profile(100, 0, "own", List.of("a", "b", "c", "d", "e"), Duration.ofSeconds(6));
         try (StoreClient store = connect(cluster.endpoints().get(0))) {
             store.config().publish(Draft.of("fleet/shared", "text")).join();
-            profile.watched().forEach(service -> store.services()
-                    .register(Registration.of(service, "host", "one")
-                            .address("10.0.0.1")
-                            .persistent())
-                    .join()
-                    .letGo());
+            profile.watched()
+                    .forEach(service -> store.services()
+                            .register(Registration.of(service, "host", "one")
+                                    .address("10.0.0.1")
+                                    .persistent())
+                            .join()
+                            .letGo());
         }
 
         Set<String> real;
@@ -137,8 +138,11 @@ class ApplicationIT {
             }
 
             for (FleetSystem system : systems) {
-                Await.until(Await.TIMEOUT, "the expiry on " + system, () -> expired(generator, system)
-                        .contains(profile.apply(system).id()));
+                Await.until(
+                        Await.TIMEOUT,
+                        "the expiry on " + system,
+                        () -> expired(generator, system)
+                                .contains(profile.apply(system).id()));
             }
         }
     }

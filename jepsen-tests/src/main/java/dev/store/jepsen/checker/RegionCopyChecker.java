@@ -129,8 +129,9 @@ public final class RegionCopyChecker {
         if (named("canary").stream().anyMatch(canary -> state.containsValue(canary.argument()))) {
             return "a canary version";
         }
-        boolean allWritten = state.entrySet().stream().allMatch(entry -> writes.keySet().stream()
-                .anyMatch(home -> Objects.equals(home.get(entry.getKey()), entry.getValue())));
+        boolean allWritten = state.entrySet().stream()
+                .allMatch(entry -> writes.keySet().stream()
+                        .anyMatch(home -> Objects.equals(home.get(entry.getKey()), entry.getValue())));
         return allWritten ? "a part of a transaction" : "a version that was never the newest at home";
     }
 

@@ -53,8 +53,10 @@ final class ClientFaults {
                         context.cluster(), "lock", lock, "--ttl", TTL_SECONDS + "s", "--timeout", TIMEOUT);
                 ClientProcess watcher = ClientProcess.start(
                         context.cluster(), "watch", "", "--from-key", "-o", "json", "--timeout", TIMEOUT)) {
-            owner.await(FaultContext.RECOVERY_TIMEOUT, lock + " to be held", () -> holder(context, lock)
-                    .isPresent());
+            owner.await(
+                    FaultContext.RECOVERY_TIMEOUT,
+                    lock + " to be held",
+                    () -> holder(context, lock).isPresent());
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
             LockHolder held =
                     Await.value(FaultContext.RECOVERY_TIMEOUT, "the owner of " + lock, () -> holder(context, lock));
@@ -90,8 +92,10 @@ final class ClientFaults {
             watcher.await(FaultContext.RECOVERY_TIMEOUT, "a watch", () -> WatchOutput.isCreated(watcher.lines()));
             List<Long> written = new ArrayList<>();
             written.add(put(context));
-            watcher.await(FaultContext.RECOVERY_TIMEOUT, "revision " + written.get(0), () -> !receivedRevisions(watcher)
-                    .isEmpty());
+            watcher.await(
+                    FaultContext.RECOVERY_TIMEOUT,
+                    "revision " + written.get(0),
+                    () -> !receivedRevisions(watcher).isEmpty());
 
             watcher.pause();
             int before = receivedRevisions(watcher).size();
@@ -185,9 +189,10 @@ final class ClientFaults {
                 .setLeaseId(held.getLeaseId())
                 .setToken(held.getToken())
                 .build();
-        Await.until(FaultContext.RECOVERY_TIMEOUT, "a response to the unlock of " + lock, () -> locks(context, CALL)
-                .unlock(request)
-                .isInitialized());
+        Await.until(
+                FaultContext.RECOVERY_TIMEOUT,
+                "a response to the unlock of " + lock,
+                () -> locks(context, CALL).unlock(request).isInitialized());
     }
 
     private static LocksGrpc.LocksBlockingStub locks(FaultContext context, Duration deadline) {

@@ -44,9 +44,12 @@ final class DelayedHeartbeatsFault {
 
             long dropped = blockCalls(context, follower);
 
-            Await.until(EXPIRY_TIMEOUT, "the expiry of a dead instance after the fault", () -> find(store, "dead")
-                    .filter(dead -> dead.health() == Health.PASSING)
-                    .isEmpty());
+            Await.until(
+                    EXPIRY_TIMEOUT,
+                    "the expiry of a dead instance after the fault",
+                    () -> find(store, "dead")
+                            .filter(dead -> dead.health() == Health.PASSING)
+                            .isEmpty());
             if (find(store, "healthy")
                     .filter(after -> after.since().equals(before.since()))
                     .isEmpty()) {

@@ -21,8 +21,9 @@ enum OverlappingFault {
         Started start(FaultContext context, Node node) {
             Duration by = Duration.ofMillis(100 + context.random().nextInt(1_400));
             awaitEffect(node.shim()::delayed, () -> node.shim().slowSyncs(by));
-            return new Started("syncs of " + node.name() + " took " + by.toMillis() + " ms longer", () -> node.shim()
-                    .slowSyncs(Duration.ZERO));
+            return new Started(
+                    "syncs of " + node.name() + " took " + by.toMillis() + " ms longer",
+                    () -> node.shim().slowSyncs(Duration.ZERO));
         }
     },
     SLOW_LINK {
@@ -59,8 +60,9 @@ enum OverlappingFault {
         Started start(FaultContext context, Node node) {
             Duration by = Duration.ofHours(context.random().nextBoolean() ? 1 : -1);
             awaitEffect(node.shim()::shifted, () -> node.shim().shiftClock(by));
-            return new Started("the clock of " + node.name() + " was " + by + " off", () -> node.shim()
-                    .shiftClock(Duration.ZERO));
+            return new Started(
+                    "the clock of " + node.name() + " was " + by + " off",
+                    () -> node.shim().shiftClock(Duration.ZERO));
         }
     },
     PARTITION {

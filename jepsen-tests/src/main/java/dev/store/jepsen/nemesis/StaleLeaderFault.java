@@ -60,8 +60,10 @@ final class StaleLeaderFault {
 
     private static String awaitStepDown(Node stale) {
         long start = System.nanoTime();
-        Await.until(FaultContext.RECOVERY_TIMEOUT, "the end of the leadership of " + stale, () -> !stale.name()
-                .equals(stale.client().status().getLeader()));
+        Await.until(
+                FaultContext.RECOVERY_TIMEOUT,
+                "the end of the leadership of " + stale,
+                () -> !stale.name().equals(stale.client().status().getLeader()));
         Duration overlap = Duration.ofNanos(System.nanoTime() - start);
         if (overlap.compareTo(MIN_OVERLAP) < 0) {
             throw new IneffectiveFaultException(stale.name() + " stepped down too early: the fault had no effect");

@@ -35,7 +35,7 @@ enum SeededBug {
                     "consensus/replication/RaftSettings",
                     "Log.setUnsafeFlushEnabled(p, false);",
                     "Log.setUnsafeFlushEnabled(p, true);")),
-    /** A follower acknowledges a re-sent entry that it has not synced, as Ratis 3.3.0 does without our guard. */
+    /** A follower acknowledges a re-sent entry that it has not synced, as Ratis 3.3.1 does without our guard. */
     RESENT_ENTRY_NOT_SYNCED(
             45,
             WorkloadKind.SET,

@@ -67,8 +67,10 @@ abstract class AbstractWorkload implements Workload {
     final void finalReads(String f, Function<NodeClient, RandomNodeClient.Completion> read) {
         RandomNodeClient caller = newCaller(random);
         for (int i = 0; i < nodes.size(); i++) {
-            Await.until(Await.TIMEOUT, "a final " + f, () -> caller.read(f, null, Map.of(), read)
-                    .isPresent());
+            Await.until(
+                    Await.TIMEOUT,
+                    "a final " + f,
+                    () -> caller.read(f, null, Map.of(), read).isPresent());
         }
     }
 }

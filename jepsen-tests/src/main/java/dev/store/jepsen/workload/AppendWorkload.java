@@ -71,9 +71,11 @@ public final class AppendWorkload extends AbstractWorkload {
         long last = elements.get() / PER_KEY + ACTIVE;
         for (long i = 0; i <= last; i++) {
             List<Mop> mops = List.of(new Mop(PREFIX + i, 0));
-            Await.until(Await.TIMEOUT, "the final read of a list", () -> caller.read(
-                            "txn", arguments(mops), Map.of(), client -> run(client, mops))
-                    .isPresent());
+            Await.until(
+                    Await.TIMEOUT,
+                    "the final read of a list",
+                    () -> caller.read("txn", arguments(mops), Map.of(), client -> run(client, mops))
+                            .isPresent());
         }
     }
 

@@ -90,11 +90,14 @@ public final class ApplicationWorkload extends AbstractWorkload {
     public void finish() {
         OperationRecorder calls = new OperationRecorder(recorder);
         for (SimulatedApplication application : applications) {
-            Await.until(CONVERGENCE_TIMEOUT, "the final write by " + application.name(), () -> add(application, calls)
-                    .isPresent());
-            Await.until(CONVERGENCE_TIMEOUT, "the final publication by " + application.name(), () -> publish(
-                            application, calls)
-                    .isPresent());
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    "the final write by " + application.name(),
+                    () -> add(application, calls).isPresent());
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    "the final publication by " + application.name(),
+                    () -> publish(application, calls).isPresent());
             Await.until(
                     CONVERGENCE_TIMEOUT,
                     "the final registration by " + application.name(),
@@ -107,15 +110,18 @@ public final class ApplicationWorkload extends AbstractWorkload {
         for (SimulatedApplication application : applications) {
             String name = application.name();
             // Read the set again on each poll, because a write whose response was lost may still take effect.
-            Await.until(CONVERGENCE_TIMEOUT, elements.size() + " elements at " + name, () -> application
-                    .elements()
-                    .equals(elements(asked)));
-            Await.until(CONVERGENCE_TIMEOUT, "configuration " + content + " at " + name, () -> application
-                    .content()
-                    .equals(content));
-            Await.until(CONVERGENCE_TIMEOUT, "instances " + registered + " at " + name, () -> application
-                    .instances()
-                    .equals(registered));
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    elements.size() + " elements at " + name,
+                    () -> application.elements().equals(elements(asked)));
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    "configuration " + content + " at " + name,
+                    () -> application.content().equals(content));
+            Await.until(
+                    CONVERGENCE_TIMEOUT,
+                    "instances " + registered + " at " + name,
+                    () -> application.instances().equals(registered));
             calls.note("saw-elements", application.events(), Map.of("snapshots", application.snapshots()));
             calls.note("saw-versions", application.versions(), Map.of("key", SimulatedApplication.ENTRY));
         }

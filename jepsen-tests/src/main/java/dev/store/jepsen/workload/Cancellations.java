@@ -53,10 +53,12 @@ final class Cancellations {
                                 .lock(LockSpec.shared("fickle/kept").ttl(ttl)))))
                 .toList();
         for (String name : locks) {
-            Await.until(timeout, "the release of " + name, () -> resultOf(
-                            stores.get(0).locks().describe(name))
-                    .filter(Cancellations::isFree)
-                    .isPresent());
+            Await.until(
+                    timeout,
+                    "the release of " + name,
+                    () -> resultOf(stores.get(0).locks().describe(name))
+                            .filter(Cancellations::isFree)
+                            .isPresent());
         }
         kept.forEach(HeldLock::close);
     }

@@ -71,8 +71,9 @@ public final class ConfigWorkload extends AbstractWorkload {
         for (int entry = 0; entry < ENTRIES; entry++) {
             int last = entry;
             Await.until(
-                    Await.TIMEOUT, "the final publication", () -> publish(stores.get(0), calls, last, asked -> asked)
-                            .isPresent());
+                    Await.TIMEOUT,
+                    "the final publication",
+                    () -> publish(stores.get(0), calls, last, asked -> asked).isPresent());
         }
         for (int i = 0; i < SUBSCRIBERS; i++) {
             RecordingSubscriber subscriber = subscribers.get(i);

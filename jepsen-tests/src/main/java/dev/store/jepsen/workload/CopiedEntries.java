@@ -74,8 +74,11 @@ final class CopiedEntries {
     /** Waits until all readers have a write that was sent after this call. */
     void awaitProgress() {
         long sent = contents.get();
-        Await.until(Await.TIMEOUT, "a copy of a write after number " + sent, () -> seen.values().stream()
-                .allMatch(state -> Long.parseLong(state.getOrDefault(SEQUENCE, "0")) > sent));
+        Await.until(
+                Await.TIMEOUT,
+                "a copy of a write after number " + sent,
+                () -> seen.values().stream()
+                        .allMatch(state -> Long.parseLong(state.getOrDefault(SEQUENCE, "0")) > sent));
     }
 
     /** Writes once more, so that no earlier request can take effect afterwards, and gives the readers time to see it. */

@@ -127,8 +127,10 @@ public final class LeaseProcess {
     /** Polls nodes until one reports that the lease has expired, and records the time. */
     public void awaitGone(java.util.function.Supplier<Node> nodes, Duration limit) {
         observer.invoke("lease-gone", null, Map.of("key", name));
-        Await.until(limit, "the expiry of the lease of " + name, () -> isGone(nodes.get())
-                .orElse(false));
+        Await.until(
+                limit,
+                "the expiry of the lease of " + name,
+                () -> isGone(nodes.get()).orElse(false));
         observer.ok(null, Map.of());
     }
 

@@ -76,8 +76,10 @@ public final class RegionsWorkload implements Workload {
                         .addAllGroups(CopiedEntries.GROUPS)
                         .addAllServices(FailoverCallers.SERVICES))
                 .build();
-        repeat("the import", () -> local.calls()
-                .repeatable(RegionsGrpc.getImportMethod(), request, RegionImportResponse::getHeader));
+        repeat(
+                "the import",
+                () -> local.calls()
+                        .repeatable(RegionsGrpc.getImportMethod(), request, RegionImportResponse::getHeader));
         callers.prepare();
         awaitCopies("the first copy", copy -> copy.getState() == CopyStatus.State.STATE_FRESH);
     }
@@ -137,8 +139,9 @@ public final class RegionsWorkload implements Workload {
                 .setLink(settings.setRegion(HOME))
                 .setAccept(accept)
                 .build();
-        repeat("the link", () -> local.calls()
-                .repeatable(RegionsGrpc.getSetLinkMethod(), request, SetLinkResponse::getHeader));
+        repeat(
+                "the link",
+                () -> local.calls().repeatable(RegionsGrpc.getSetLinkMethod(), request, SetLinkResponse::getHeader));
     }
 
     private static void repeat(String what, Supplier<CompletableFuture<?>> call) {

@@ -182,8 +182,9 @@ public final class RegistryWorkload extends AbstractWorkload {
         subscribers.finish(new OperationRecorder(recorder));
         for (RegisteredInstance instance : unwanted) {
             Await.until(
-                    Await.TIMEOUT, "a response to a deregistration", () -> Cancellations.resultOf(instance.deregister())
-                            .isPresent());
+                    Await.TIMEOUT,
+                    "a response to a deregistration",
+                    () -> Cancellations.resultOf(instance.deregister()).isPresent());
         }
         for (String id : doubtful) {
             Await.value(

@@ -45,10 +45,13 @@ class HungDiskCommandsIT {
                 succeed(store, "put", "greeting", "afterwards");
                 awaitEvent(events, "afterwards");
                 assertThat(events).content().containsOnlyOnce("meanwhile");
-                Await.until(Await.TIMEOUT, "a note about the disk of " + hung, () -> store.run("status")
-                        .output()
-                        .lines()
-                        .anyMatch(line -> line.contains(hung.clientEndpoint()) && line.contains("disk:")));
+                Await.until(
+                        Await.TIMEOUT,
+                        "a note about the disk of " + hung,
+                        () -> store.run("status")
+                                .output()
+                                .lines()
+                                .anyMatch(line -> line.contains(hung.clientEndpoint()) && line.contains("disk:")));
                 assertThat(cluster.leader()).isNotSameAs(hung);
             } finally {
                 watch.destroyForcibly();
@@ -57,8 +60,10 @@ class HungDiskCommandsIT {
     }
 
     private static void awaitEvent(File events, String value) {
-        Await.until(Await.TIMEOUT, "the event with " + value, () -> contentOf(events)
-                .contains(value));
+        Await.until(
+                Await.TIMEOUT,
+                "the event with " + value,
+                () -> contentOf(events).contains(value));
     }
 
     private static String succeed(StoreCommand store, String... arguments) {

@@ -176,12 +176,15 @@ class LargeStateIT {
         cluster.discard(learner);
         TransferLeadershipRequest transfer =
                 TransferLeadershipRequest.newBuilder().setName(replaced.name()).build();
-        Await.until(WAIT, replaced + " to become the leader", () -> cluster.leader()
-                .client()
-                .cluster(Duration.ofSeconds(30))
-                .transferLeadership(transfer)
-                .getLeader()
-                .equals(replaced.name()));
+        Await.until(
+                WAIT,
+                replaced + " to become the leader",
+                () -> cluster.leader()
+                        .client()
+                        .cluster(Duration.ofSeconds(30))
+                        .transferLeadership(transfer)
+                        .getLeader()
+                        .equals(replaced.name()));
     }
 
     /** Returns the node that will need a full snapshot, not yet started. */

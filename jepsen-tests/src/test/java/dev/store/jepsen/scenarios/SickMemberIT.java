@@ -119,10 +119,13 @@ class SickMemberIT {
                 () -> reports(hung, "disk: a sync has not completed for ([7-9]|\\d{2,}) s.*"));
 
         heal();
-        Await.until(Await.TIMEOUT, "a transfer to " + hung, () -> client.cluster()
-                .transferLeadership(hung.name())
-                .handle((done, failure) -> failure == null)
-                .join());
+        Await.until(
+                Await.TIMEOUT,
+                "a transfer to " + hung,
+                () -> client.cluster()
+                        .transferLeadership(hung.name())
+                        .handle((done, failure) -> failure == null)
+                        .join());
     }
 
     @Test

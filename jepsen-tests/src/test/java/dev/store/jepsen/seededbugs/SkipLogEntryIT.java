@@ -43,9 +43,12 @@ class SkipLogEntryIT {
             try (StoreClient client = connect(cluster)) {
                 client.kv().put("before", "v").join();
                 var unused = client.kv().put("poison", "v");
-                Node first = Await.value(Await.TIMEOUT, "the exit of a member", () -> cluster.nodes().stream()
-                        .filter(node -> !node.isRunning())
-                        .findFirst());
+                Node first = Await.value(
+                        Await.TIMEOUT,
+                        "the exit of a member",
+                        () -> cluster.nodes().stream()
+                                .filter(node -> !node.isRunning())
+                                .findFirst());
                 assertThat(first.awaitExit(Await.TIMEOUT)).isEqualTo(FATAL);
             }
 
@@ -65,8 +68,9 @@ class SkipLogEntryIT {
                 client.kv().put("after", "v").join();
             }
             MemberHashes.requireEqual(cluster, Await.TIMEOUT);
-            assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.logTail(Integer.MAX_VALUE))
-                    .contains("log entry " + entry + " is skipped"));
+            assertThat(cluster.nodes())
+                    .allSatisfy(node ->
+                            assertThat(node.logTail(Integer.MAX_VALUE)).contains("log entry " + entry + " is skipped"));
         }
     }
 

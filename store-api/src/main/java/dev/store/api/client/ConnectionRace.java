@@ -146,8 +146,11 @@ final class ConnectionRace extends LoadBalancer {
         void lookUp() {
             Objects.requireNonNull(to.args().getOffloadExecutor()).execute(() -> {
                 try {
-                    to.dialer().lookUp(to.args(), addresses -> helper.getSynchronizationContext()
-                            .execute(() -> found(addresses)));
+                    to.dialer()
+                            .lookUp(
+                                    to.args(),
+                                    addresses ->
+                                            helper.getSynchronizationContext().execute(() -> found(addresses)));
                 } catch (IOException | RuntimeException e) {
                     Status error = Status.UNAVAILABLE
                             .withDescription(

@@ -77,13 +77,12 @@ final class SharedSubscription<Q, R> implements Calls.Stream<Q> {
 
     @SuppressWarnings("unchecked") // The member sends the kind of update that the request has asked for.
     void received(SubscriptionUpdate update) {
-        Object message =
-                switch (update.getUpdateCase()) {
-                    case SERVICES -> update.getServices();
-                    case TRAFFIC -> update.getTraffic();
-                    case CONFIG -> update.getConfig();
-                    case ERROR, UPDATE_NOT_SET -> null;
-                };
+        Object message = switch (update.getUpdateCase()) {
+            case SERVICES -> update.getServices();
+            case TRAFFIC -> update.getTraffic();
+            case CONFIG -> update.getConfig();
+            case ERROR, UPDATE_NOT_SET -> null;
+        };
         if (message != null) {
             request = null;
             listener.onMessage((R) message);

@@ -39,13 +39,12 @@ final class StatusTranslator {
         if (String.valueOf(error.getMessage()).contains("INADEQUATE_SECURITY")) {
             return TlsTrouble.plainRefused(endpoint.address());
         }
-        ErrorCode code =
-                switch (error.code()) {
-                    case CONNECTION_LOST, UNREACHABLE, DEADLINE_EXCEEDED -> error.code();
-                    // A member that is shut down forcibly resets its streams with CANCEL; the caller did not cancel.
-                    case CANCELED -> ErrorCode.CONNECTION_LOST;
-                    default -> null;
-                };
+        ErrorCode code = switch (error.code()) {
+            case CONNECTION_LOST, UNREACHABLE, DEADLINE_EXCEEDED -> error.code();
+            // A member that is shut down forcibly resets its streams with CANCEL; the caller did not cancel.
+            case CANCELED -> ErrorCode.CONNECTION_LOST;
+            default -> null;
+        };
         if (code == null) {
             return error;
         }

@@ -75,8 +75,10 @@ final class CacheWriter {
 
     /** Moves the pending writes and {@link #finished} to a writer that another thread can flush. This one writes no more. */
     CacheWriter handOver() {
-        CacheWriter next = new CacheWriter(cache, failure -> System.getLogger(CacheWriter.class.getName())
-                .log(System.Logger.Level.WARNING, "cannot update the configuration cache", failure));
+        CacheWriter next = new CacheWriter(
+                cache,
+                failure -> System.getLogger(CacheWriter.class.getName())
+                        .log(System.Logger.Level.WARNING, "cannot update the configuration cache", failure));
         next.waiting.putAll(waiting);
         next.unsaved.addAll(unsaved);
         next.completing = completing;

@@ -180,16 +180,13 @@ final class ChannelBalancer extends LoadBalancer {
                         .clearDefaultVersion()
                         .setNoZonePreference(true)
                         .build());
-        PickResult noInstanceResult =
-                switch (stateOf(own)) {
-                    // In state READY, the instances have just changed and a new picker will follow.
-                    case READY, CONNECTING -> PickResult.withNoResult();
-                    default ->
-                        PickResult.withError(
-                                own.isEmpty()
-                                        ? Status.UNAVAILABLE.withDescription(part.noInstanceMessage())
-                                        : failureOf(own));
-                };
+        PickResult noInstanceResult = switch (stateOf(own)) {
+            // In state READY, the instances have just changed and a new picker will follow.
+            case READY, CONNECTING -> PickResult.withNoResult();
+            default ->
+                PickResult.withError(
+                        own.isEmpty() ? Status.UNAVAILABLE.withDescription(part.noInstanceMessage()) : failureOf(own));
+        };
         return new Choice(memory, ready, noInstanceResult);
     }
 

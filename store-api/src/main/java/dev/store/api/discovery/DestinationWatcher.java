@@ -83,15 +83,17 @@ final class DestinationWatcher implements AutoCloseable {
             calls.workers().execute(() -> adoptNewestPolicy(false));
         });
         var unused = policies.known().thenRun(() -> calls.workers().execute(() -> adoptNewestPolicy(true)));
-        calls.after(CACHE_TIMEOUT, () -> calls.workers().execute(() -> {
-            synchronized (this) {
-                cacheTimedOut = true;
-                if (!starting) {
-                    return;
-                }
-            }
-            adoptNewestPolicy(false);
-        }));
+        calls.after(
+                CACHE_TIMEOUT,
+                () -> calls.workers().execute(() -> {
+                    synchronized (this) {
+                        cacheTimedOut = true;
+                        if (!starting) {
+                            return;
+                        }
+                    }
+                    adoptNewestPolicy(false);
+                }));
     }
 
     DestinationWatcher start() {

@@ -85,11 +85,13 @@ public final class ServicesClient {
         CompletableFuture<RegisteredInstance> result = new CompletableFuture<>();
         RegistrationRollback rollback = new RegistrationRollback(this, registered);
         long startNanos = System.nanoTime();
-        var unused = own().serialized(registered.name(), () -> send(registration.instance(), rollback::registeredAs)
-                        .thenAccept(response -> {
-                            registered.registered(response);
-                            own().take(registered, startNanos);
-                        }))
+        var unused = own().serialized(
+                        registered.name(),
+                        () -> send(registration.instance(), rollback::registeredAs)
+                                .thenAccept(response -> {
+                                    registered.registered(response);
+                                    own().take(registered, startNanos);
+                                }))
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {
                     boolean told = failure == null

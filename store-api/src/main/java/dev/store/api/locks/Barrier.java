@@ -63,7 +63,10 @@ public final class Barrier {
         // name.
         QueueEntryRef entry = new QueueEntryRef(queueEntries, shared, lease, name, owner, token -> goOut(lease));
         LongPollCall<EnterBarrierRequest, EnterBarrierResponse> call = new LongPollCall<>(
-                calls, LocksGrpc.getEnterBarrierMethod(), atMost.toMillis(), waitMs -> EnterBarrierRequest.newBuilder()
+                calls,
+                LocksGrpc.getEnterBarrierMethod(),
+                atMost.toMillis(),
+                waitMs -> EnterBarrierRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setName(name)
                         .setOwner(owner)

@@ -75,18 +75,17 @@ final class ElectionLoop implements Leadership {
 
     /** Reports an error that needs a person, once. The loop goes on, so that a permission that is granted later takes effect. */
     private void report(StoreException error) {
-        boolean lasting =
-                switch (error.code()) {
-                    case INVALID_ARGUMENT,
-                            TOO_LARGE,
-                            PERMISSION_DENIED,
-                            UNAUTHENTICATED,
-                            LOCK_MISMATCH,
-                            QUOTA_EXCEEDED,
-                            NO_SPACE,
-                            UNIMPLEMENTED -> true;
-                    default -> false;
-                };
+        boolean lasting = switch (error.code()) {
+            case INVALID_ARGUMENT,
+                    TOO_LARGE,
+                    PERMISSION_DENIED,
+                    UNAUTHENTICATED,
+                    LOCK_MISMATCH,
+                    QUOTA_EXCEEDED,
+                    NO_SPACE,
+                    UNIMPLEMENTED -> true;
+            default -> false;
+        };
         if (lasting && error.code() != reported) {
             reported = error.code();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, error);

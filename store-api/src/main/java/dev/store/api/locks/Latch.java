@@ -69,7 +69,10 @@ public final class Latch {
     /** Completes when the count reaches zero. Fails with WAIT_TIMEOUT if that takes longer than the given time. */
     public CompletableFuture<Void> await(Duration atMost) {
         LongPollCall<AwaitLatchRequest, AwaitLatchResponse> call = new LongPollCall<>(
-                calls, LocksGrpc.getAwaitLatchMethod(), atMost.toMillis(), waitMs -> AwaitLatchRequest.newBuilder()
+                calls,
+                LocksGrpc.getAwaitLatchMethod(),
+                atMost.toMillis(),
+                waitMs -> AwaitLatchRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setName(name)
                         .setWaitMs(waitMs)

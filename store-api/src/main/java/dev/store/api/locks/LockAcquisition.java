@@ -53,10 +53,11 @@ final class LockAcquisition {
                 request.getName(),
                 owner,
                 token -> GrantedLock.unlock(calls, complete, token));
-        LongPollCall<LockRequest, LockResponse> call =
-                new LongPollCall<>(calls, LocksGrpc.getLockMethod(), request.getWaitMs(), waitMs -> complete.toBuilder()
-                        .setWaitMs(waitMs)
-                        .build());
+        LongPollCall<LockRequest, LockResponse> call = new LongPollCall<>(
+                calls,
+                LocksGrpc.getLockMethod(),
+                request.getWaitMs(),
+                waitMs -> complete.toBuilder().setWaitMs(waitMs).build());
         new LockAcquisition(calls, request.getName(), entry, result, call).start();
     }
 

@@ -71,7 +71,7 @@ final class PrivateKeys {
         ByteArrayOutputStream element = new ByteArrayOutputStream();
         element.write(tag);
         if (body.length >= 0x80) {
-            // DER requires the shortest encoding of a length, and JDK 17 rejects any other.
+            // DER requires the shortest encoding of a length.
             int bytes = (Integer.SIZE - Integer.numberOfLeadingZeros(body.length) + 7) / 8;
             element.write(0x80 | bytes);
             for (int shift = 8 * (bytes - 1); shift > 0; shift -= 8) {

@@ -36,15 +36,20 @@ final class CallCondition {
         if (match.getMethodsCount() > 0) {
             List<String> methods = List.copyOf(match.getMethodsList());
             condition.add(
-                    "method", "is " + String.join(" or ", methods), NormalizedCall::method, seen -> methods.stream()
-                            .anyMatch(method -> method.equalsIgnoreCase(seen)));
+                    "method",
+                    "is " + String.join(" or ", methods),
+                    NormalizedCall::method,
+                    seen -> methods.stream().anyMatch(method -> method.equalsIgnoreCase(seen)));
         }
         if (match.getHostsCount() > 0) {
             List<String> hosts = match.getHostsList().stream()
                     .map(host -> host.toLowerCase(Locale.ROOT))
                     .toList();
-            condition.add("host", "is " + String.join(" or ", hosts), NormalizedCall::host, seen -> hosts.stream()
-                    .anyMatch(host -> seen != null && isHost(host, seen)));
+            condition.add(
+                    "host",
+                    "is " + String.join(" or ", hosts),
+                    NormalizedCall::host,
+                    seen -> hosts.stream().anyMatch(host -> seen != null && isHost(host, seen)));
         }
         for (TrafficValueMatch header : match.getHeadersList()) {
             String name = header.getName().toLowerCase(Locale.ROOT);

@@ -25,9 +25,12 @@ class BytesTest {
                 .flatMap(a -> shortest.stream().map(b -> new byte[][] {a, b}))
                 .toList();
 
-        Cases.check(1_000, edges, BytesTest::randomPair, pair -> assertThat(
-                        Integer.signum(Bytes.of(pair[0]).compareTo(Bytes.of(pair[1]))))
-                .isEqualTo(Integer.signum(Arrays.compareUnsigned(pair[0], pair[1]))));
+        Cases.check(
+                1_000,
+                edges,
+                BytesTest::randomPair,
+                pair -> assertThat(Integer.signum(Bytes.of(pair[0]).compareTo(Bytes.of(pair[1]))))
+                        .isEqualTo(Integer.signum(Arrays.compareUnsigned(pair[0], pair[1]))));
     }
 
     /** Draws two arrays with a common prefix, so that bytes after the first one decide too. */

@@ -82,19 +82,17 @@ final class FakeStore {
         List<KeyValue> found = new ArrayList<>();
         for (Map.Entry<String, KeyValue> entry : keys.entrySet()) {
             String key = entry.getKey();
-            boolean matches =
-                    switch (range.getKeys().getKindCase()) {
-                        case KEY -> key.equals(range.getKeys().getKey().toStringUtf8());
-                        case PREFIX ->
-                            key.startsWith(range.getKeys().getPrefix().toStringUtf8());
-                        case SPAN -> {
-                            KeySpan span = range.getKeys().getSpan();
-                            yield key.compareTo(span.getStart().toStringUtf8()) >= 0
-                                    && (span.getEnd().isEmpty()
-                                            || key.compareTo(span.getEnd().toStringUtf8()) < 0);
-                        }
-                        case KIND_NOT_SET -> false;
-                    };
+            boolean matches = switch (range.getKeys().getKindCase()) {
+                case KEY -> key.equals(range.getKeys().getKey().toStringUtf8());
+                case PREFIX -> key.startsWith(range.getKeys().getPrefix().toStringUtf8());
+                case SPAN -> {
+                    KeySpan span = range.getKeys().getSpan();
+                    yield key.compareTo(span.getStart().toStringUtf8()) >= 0
+                            && (span.getEnd().isEmpty()
+                                    || key.compareTo(span.getEnd().toStringUtf8()) < 0);
+                }
+                case KIND_NOT_SET -> false;
+            };
             if (matches && (range.getLimit() == 0 || found.size() < range.getLimit())) {
                 found.add(entry.getValue());
             }

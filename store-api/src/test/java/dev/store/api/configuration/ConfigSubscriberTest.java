@@ -86,8 +86,9 @@ class ConfigSubscriberTest {
             open.take().onCompleted();
 
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
-            assertThat(requests.take().getKnownList()).singleElement().satisfies(known -> assertThat(known.getVersion())
-                    .isEqualTo(1));
+            assertThat(requests.take().getKnownList())
+                    .singleElement()
+                    .satisfies(known -> assertThat(known.getVersion()).isEqualTo(1));
             subscriber.close();
             assertThat(ended.poll(30, TimeUnit.SECONDS)).isEqualTo("canceled");
         } finally {
@@ -197,8 +198,9 @@ class ConfigSubscriberTest {
         }
         try (StoreClient client = StoreClient.connect("127.0.0.1:1")) {
             assertThatThrownBy(() -> client.config().follow().entry("g/n").open(Duration.ofMillis(20)))
-                    .isInstanceOfSatisfying(StoreException.class, error -> assertThat(error.code())
-                            .isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
+                    .isInstanceOfSatisfying(
+                            StoreException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
         }
     }
 

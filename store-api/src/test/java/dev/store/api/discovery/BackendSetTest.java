@@ -134,8 +134,10 @@ class BackendSetTest {
                 BalancerOptions options = new BalancerOptions(balancing, "", "", "", random, () -> nowNanos);
                 first.merge(next(set(options, NONE, instance("a"), instance("b"), instance("c"))), 1, Integer::sum);
             }
-            assertThat(first.values()).as("%s", balancing).hasSize(3).allSatisfy(count -> assertThat(count)
-                    .isGreaterThan(50));
+            assertThat(first.values())
+                    .as("%s", balancing)
+                    .hasSize(3)
+                    .allSatisfy(count -> assertThat(count).isGreaterThan(50));
         }
     }
 
@@ -226,8 +228,9 @@ class BackendSetTest {
         homes.forEach((key, home) -> assertThat(next(set, key)).isEqualTo(home));
         Map<String, Integer> shares = new TreeMap<>();
         homes.values().forEach(home -> shares.merge(home, 1, Integer::sum));
-        assertThat(shares.values()).hasSize(5).allSatisfy(share -> assertThat(share)
-                .isBetween(120, 290));
+        assertThat(shares.values())
+                .hasSize(5)
+                .allSatisfy(share -> assertThat(share).isBetween(120, 290));
 
         set.update(state(false, five[0], five[1], five[3], five[4]), NONE);
 

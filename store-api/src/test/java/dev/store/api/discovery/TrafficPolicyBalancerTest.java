@@ -214,8 +214,9 @@ class TrafficPolicyBalancerTest {
         payments.pick();
 
         assertThatThrownBy(() -> payments.call(ServiceInstance::port))
-                .isInstanceOfSatisfying(StoreException.class, refused -> assertThat(refused.code())
-                        .isEqualTo(ErrorCode.OVERLOADED))
+                .isInstanceOfSatisfying(
+                        StoreException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED))
                 .hasMessageContaining("2 calls");
 
         first.succeeded();

@@ -126,9 +126,10 @@ class TrafficPolicyChannelTest {
                     member.publish(onlyTo(i % 2 == 0 ? "v2" : "v1"));
                 }
             }
-            assertThat(inFlight).allSatisfy(call -> assertThat(
-                            call.get(30, TimeUnit.SECONDS).getHeader().getRevision())
-                    .isPositive());
+            assertThat(inFlight)
+                    .allSatisfy(call -> assertThat(
+                                    call.get(30, TimeUnit.SECONDS).getHeader().getRevision())
+                            .isPositive());
         }
     }
 

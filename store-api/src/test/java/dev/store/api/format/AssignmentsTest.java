@@ -116,8 +116,9 @@ class AssignmentsTest {
     void anErrorHasItsPosition(String type, String lines, int line, int column, String reason) {
         assertThatThrownBy(() -> parse(type, lines.replace('|', '\n')))
                 .hasMessageContaining(reason)
-                .isInstanceOfSatisfying(SyntaxException.class, e -> assertThat(e.line() + ":" + e.column())
-                        .isEqualTo(line + ":" + column));
+                .isInstanceOfSatisfying(
+                        SyntaxException.class,
+                        e -> assertThat(e.line() + ":" + e.column()).isEqualTo(line + ":" + column));
     }
 
     @ParameterizedTest

@@ -17,9 +17,10 @@ import java.util.List;
 record CertificateRow(Path file, X509Certificate certificate) {
     static final Columns<CertificateRow> COLUMNS = new Columns<CertificateRow>()
             .text("FILE", "file", row -> row.file.toString())
-            .text("SUBJECT", "subject", row -> row.certificate
-                    .getSubjectX500Principal()
-                    .getName())
+            .text(
+                    "SUBJECT",
+                    "subject",
+                    row -> row.certificate.getSubjectX500Principal().getName())
             .number("DAYS LEFT", "days_left", CertificateRow::daysLeft)
             .cell("NAMES", row -> row.names().isEmpty() ? "-" : String.join(", ", row.names()))
             .flexible()

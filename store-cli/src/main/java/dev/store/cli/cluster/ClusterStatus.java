@@ -61,9 +61,10 @@ final class ClusterStatus extends LocalCommand {
                 .onlyIf(state -> state.pid() != 0)
                 .text("ROLE", "role", ClusterStatus::role)
                 .field((json, state) -> json.field("answers", state.status() != null || state.serving()))
-                .number("REVISION", "revision", state -> statusOrDefault(state)
-                        .getHeader()
-                        .getRevision())
+                .number(
+                        "REVISION",
+                        "revision",
+                        state -> statusOrDefault(state).getHeader().getRevision())
                 .onlyIf(state -> state.status() != null)
                 .number(
                         "LAG",

@@ -26,8 +26,10 @@ final class ConfigApprovalRules extends CallCommand {
                     rule -> (rule.getGroup().isEmpty() ? "(all)" : rule.getGroup())
                             + (rule.getWithReferences() ? " (with references)" : ""))
             .time("SINCE", "set_at_ms", ReviewRule::getSetAtMs)
-            .text("WHO", "principal", rule -> Origin.of(rule.getPrincipal(), "", "")
-                    .principal());
+            .text(
+                    "WHO",
+                    "principal",
+                    rule -> Origin.of(rule.getPrincipal(), "", "").principal());
 
     @Mixin
     final ReadFlags read = new ReadFlags();

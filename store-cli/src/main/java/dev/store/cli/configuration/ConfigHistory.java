@@ -61,8 +61,10 @@ public final class ConfigHistory extends CallCommand {
                         .build());
         Listing<ConfigEntry> versions = listing("versions", columns(response.getNewestVersion()));
         versions.add(response.getVersionsList());
-        return versions.print("no versions", document -> document.field("newest_version", response.getNewestVersion())
-                .field("more", response.getMore()));
+        return versions.print(
+                "no versions",
+                document -> document.field("newest_version", response.getNewestVersion())
+                        .field("more", response.getMore()));
     }
 
     /** Returns the columns of a version list, which mark the newest version with an asterisk. */

@@ -55,12 +55,11 @@ public final class ConfigText {
     }
 
     static ConfigType type(String name) {
-        ConfigType type =
-                switch (name.toLowerCase(Locale.ROOT)) {
-                    case "ini" -> ConfigType.CONFIG_TYPE_INI;
-                    case "dotenv", "env" -> ConfigType.CONFIG_TYPE_DOTENV;
-                    default -> name.indexOf('.') < 0 ? typeOf(name) : null;
-                };
+        ConfigType type = switch (name.toLowerCase(Locale.ROOT)) {
+            case "ini" -> ConfigType.CONFIG_TYPE_INI;
+            case "dotenv", "env" -> ConfigType.CONFIG_TYPE_DOTENV;
+            default -> name.indexOf('.') < 0 ? typeOf(name) : null;
+        };
         if (type != null) {
             return type;
         }
@@ -131,10 +130,11 @@ public final class ConfigText {
 
     static String labels(Map<String, String> labels) {
         StringBuilder text = new StringBuilder();
-        new TreeMap<>(labels).forEach((name, value) -> text.append(text.isEmpty() ? "" : ",")
-                .append(name)
-                .append('=')
-                .append(value));
+        new TreeMap<>(labels)
+                .forEach((name, value) -> text.append(text.isEmpty() ? "" : ",")
+                        .append(name)
+                        .append('=')
+                        .append(value));
         return text.toString();
     }
 

@@ -63,10 +63,12 @@ record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
             json.endArray().endObject();
         });
         json.endArray().array("schemas");
-        plan.changes().filter(ConfigPlanItem::getSchema).forEach(item -> ConfigText.key(json.object(), item.getKey())
-                .field("action", verb(item.getAction()))
-                .field("diff", item.getDiff())
-                .endObject());
+        plan.changes()
+                .filter(ConfigPlanItem::getSchema)
+                .forEach(item -> ConfigText.key(json.object(), item.getKey())
+                        .field("action", verb(item.getAction()))
+                        .field("diff", item.getDiff())
+                        .endObject());
         json.endArray().object("ignored");
         plan.ignored().forEach(item -> json.field(name(item), item.getReason()));
         return json.endObject().field("unchanged", plan.unchanged());

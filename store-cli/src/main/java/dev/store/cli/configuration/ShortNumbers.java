@@ -21,33 +21,39 @@ final class ShortNumbers {
     private ShortNumbers() {}
 
     static long version(BlockingClient client, String namespace, String entry, String given) {
-        return expand("version", given, before -> client
-                .unary(
-                        ConfigMethods.history(),
-                        ConfigHistoryRequest.newBuilder()
-                                .setNamespace(namespace)
-                                .setKey(ConfigText.key(entry))
-                                .setBeforeVersion(before)
-                                .build())
-                .getVersionsList()
-                .stream()
-                .map(ConfigEntry::getVersion)
-                .toList());
+        return expand(
+                "version",
+                given,
+                before -> client
+                        .unary(
+                                ConfigMethods.history(),
+                                ConfigHistoryRequest.newBuilder()
+                                        .setNamespace(namespace)
+                                        .setKey(ConfigText.key(entry))
+                                        .setBeforeVersion(before)
+                                        .build())
+                        .getVersionsList()
+                        .stream()
+                        .map(ConfigEntry::getVersion)
+                        .toList());
     }
 
     static long request(BlockingClient client, String namespace, String given) {
-        return expand("request", given, before -> client
-                .unary(
-                        ReviewMethods.list(),
-                        ReviewListRequest.newBuilder()
-                                .setNamespace(namespace)
-                                .setClosed(true)
-                                .setBeforeId(before)
-                                .build())
-                .getRequestsList()
-                .stream()
-                .map(ChangeRequest::getId)
-                .toList());
+        return expand(
+                "request",
+                given,
+                before -> client
+                        .unary(
+                                ReviewMethods.list(),
+                                ReviewListRequest.newBuilder()
+                                        .setNamespace(namespace)
+                                        .setClosed(true)
+                                        .setBeforeId(before)
+                                        .build())
+                        .getRequestsList()
+                        .stream()
+                        .map(ChangeRequest::getId)
+                        .toList());
     }
 
     /** @param pageBefore lists the next numbers below one in falling order; 0 starts at the highest */

@@ -41,9 +41,11 @@ public final class WorkingTree {
     }
 
     private Optional<Path> repository(Path directory) {
-        return repositories.computeIfAbsent(directory, start -> Stream.iterate(start, Objects::nonNull, Path::getParent)
-                .filter(WorkingTree::isRepository)
-                .findFirst());
+        return repositories.computeIfAbsent(
+                directory,
+                start -> Stream.iterate(start, Objects::nonNull, Path::getParent)
+                        .filter(WorkingTree::isRepository)
+                        .findFirst());
     }
 
     private static boolean isRepository(Path directory) {
@@ -183,8 +185,11 @@ public final class WorkingTree {
 
     /** A file below a link to a directory is tracked through that link. */
     private static boolean covers(Set<String> tracked, Set<String> used) {
-        return used.stream().allMatch(path -> Stream.iterate(
-                        path, rest -> !rest.isEmpty(), rest -> rest.substring(0, Math.max(0, rest.lastIndexOf('/'))))
-                .anyMatch(tracked::contains));
+        return used.stream()
+                .allMatch(path -> Stream.iterate(
+                                path,
+                                rest -> !rest.isEmpty(),
+                                rest -> rest.substring(0, Math.max(0, rest.lastIndexOf('/'))))
+                        .anyMatch(tracked::contains));
     }
 }

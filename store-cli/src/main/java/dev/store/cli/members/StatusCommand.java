@@ -161,9 +161,10 @@ public final class StatusCommand extends CallCommand {
         Map<String, List<String>> reporters = new LinkedHashMap<>();
         for (Report report : reports) {
             StatusResponse status = report.statusOrDefault();
-            notes(status).forEach(problem -> reporters
-                    .computeIfAbsent(problem, first -> new ArrayList<>())
-                    .add(status.getName()));
+            notes(status)
+                    .forEach(problem -> reporters
+                            .computeIfAbsent(problem, first -> new ArrayList<>())
+                            .add(status.getName()));
         }
         for (Map.Entry<String, List<String>> note : reporters.entrySet()) {
             context.println((String.join(", ", note.getValue()) + ": " + note.getKey()).replaceAll("\\p{Cc}", "?"));
@@ -276,11 +277,12 @@ public final class StatusCommand extends CallCommand {
                     .endObject();
         }
         document.array("memory");
-        status.getMemoryList().forEach(share -> document.object()
-                .field("of", share.getOf())
-                .field("held_bytes", share.getHeldBytes())
-                .field("max_bytes", share.getMaxBytes())
-                .endObject());
+        status.getMemoryList()
+                .forEach(share -> document.object()
+                        .field("of", share.getOf())
+                        .field("held_bytes", share.getHeldBytes())
+                        .field("max_bytes", share.getMaxBytes())
+                        .endObject());
         document.endArray().array("problems");
         status.getProblemsList().forEach(document::element);
         document.endArray();

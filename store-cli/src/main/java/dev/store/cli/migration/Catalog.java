@@ -38,8 +38,9 @@ final class Catalog {
                                 path,
                                 response -> response.getResponseCode() == HttpURLConnection.HTTP_FORBIDDEN
                                         || ConsulApi.isFiltered(response)))
-                || api.json("catalog/service/consul", servers -> servers.getAsJsonArray()
-                        .isEmpty());
+                || api.json(
+                        "catalog/service/consul",
+                        servers -> servers.getAsJsonArray().isEmpty());
     }
 
     /** The id of each node, which can be empty, by name. */

@@ -81,9 +81,12 @@ final class Preflight {
     }
 
     private void need(ImportLimit limit) {
-        limits.merge(limit.getName(), limit, (sum, next) -> next.toBuilder()
-                .setNeeded(sum.getNeeded() + next.getNeeded())
-                .build());
+        limits.merge(
+                limit.getName(),
+                limit,
+                (sum, next) -> next.toBuilder()
+                        .setNeeded(sum.getNeeded() + next.getNeeded())
+                        .build());
     }
 
     /** Returns why Store would refuse the changes, or null. */

@@ -112,8 +112,9 @@ final class Report {
                 text.append("\n  ").append(tally.count(finding)).append(' ').append(finding.label);
                 List<String> examples = tally.examples(finding);
                 int shown = finding == Finding.OMITTED ? examples.size() : SHOWN_EXAMPLES;
-                examples.stream().limit(shown).forEach(key -> text.append("\n      ")
-                        .append(key));
+                examples.stream()
+                        .limit(shown)
+                        .forEach(key -> text.append("\n      ").append(key));
                 text.append(tally.count(finding) > shown ? "\n      ..." : "");
             }
         }

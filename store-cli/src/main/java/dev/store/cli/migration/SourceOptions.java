@@ -42,12 +42,11 @@ final class SourceOptions {
 
     Server server(Context context, MigrateFrom.Kind kind, String address, long timeoutMillis) throws IOException {
         String plain = address.replaceFirst("(?i)^https://", "");
-        int defaultPort =
-                switch (kind) {
-                    case etcd -> 2379;
-                    case consul -> 8500;
-                    case zookeeper -> 2181;
-                };
+        int defaultPort = switch (kind) {
+            case etcd -> 2379;
+            case consul -> 8500;
+            case zookeeper -> 2181;
+        };
         HostPort parsed = Server.parse("ADDRESS", plain, defaultPort);
         boolean secure = !plain.equals(address) || ca != null || certificate != null || key != null;
         TlsFiles tls =

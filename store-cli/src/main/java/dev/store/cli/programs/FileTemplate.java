@@ -135,12 +135,15 @@ final class FileTemplate {
     private static Map<String, TemplateMethodModelEx> functions(Reading reading) {
         return Map.of(
                 "entry",
-                function("entry(\"GROUP/NAME\")", 1, (name, none) -> reading.entry(name)
-                        .map(ConfigVersion::text)),
+                function(
+                        "entry(\"GROUP/NAME\")",
+                        1,
+                        (name, none) -> reading.entry(name).map(ConfigVersion::text)),
                 "value",
                 function(
-                        "value(\"GROUP/NAME\") or value(\"GROUP/NAME\", \"KEY\")", 2, (name, key) -> reading.entry(name)
-                                .flatMap(version -> Reading.value(version, key))),
+                        "value(\"GROUP/NAME\") or value(\"GROUP/NAME\", \"KEY\")",
+                        2,
+                        (name, key) -> reading.entry(name).flatMap(version -> Reading.value(version, key))),
                 "key",
                 function("key(\"KEY\")", 1, (key, none) -> reading.key(key)),
                 "keys",

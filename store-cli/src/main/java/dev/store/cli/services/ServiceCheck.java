@@ -125,8 +125,10 @@ final class ServiceCheck extends CallCommand {
         Listing<CheckState> checks = listing("checks", COLUMNS);
         checks.add(state.getChecksList());
         if (json() || !checks.isEmpty()) {
-            checks.print("", document -> document.field("status", ServiceText.status(state.getStatus()))
-                    .field("since_ms", state.getSinceMs()));
+            checks.print(
+                    "",
+                    document -> document.field("status", ServiceText.status(state.getStatus()))
+                            .field("since_ms", state.getSinceMs()));
         }
     }
 }

@@ -207,8 +207,10 @@ final class ServicePolicyCommand extends CallCommand {
         on(changes, defaultVersion, ServicePolicy.Builder::setDefaultVersion);
         on(changes, ejectAfter, (policy, value) -> policy.getOutliersBuilder().setConsecutiveFailures(value));
         on(changes, ejectErrors, (policy, value) -> policy.getOutliersBuilder().setErrorPercent(value));
-        on(changes, millis("--eject-for", ejectFor), (policy, value) -> policy.getOutliersBuilder()
-                .setEjectionMs(value));
+        on(
+                changes,
+                millis("--eject-for", ejectFor),
+                (policy, value) -> policy.getOutliersBuilder().setEjectionMs(value));
         on(changes, ejectMost, (policy, value) -> policy.getOutliersBuilder().setMaxEjectedPercent(value));
         on(changes, failover, (policy, list) -> policy.clearFailover().addAllFailover(ListText.texts(list)));
         on(changes, failoverBelow, ServicePolicy.Builder::setFailoverMinHealthy);

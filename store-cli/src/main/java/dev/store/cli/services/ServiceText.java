@@ -99,8 +99,9 @@ final class ServiceText {
         }
         if (state.hasNode()) {
             json.endArray().array("node_checks");
-            state.getNode().getChecksList().forEach(check -> check(json.object(), check)
-                    .endObject());
+            state.getNode()
+                    .getChecksList()
+                    .forEach(check -> check(json.object(), check).endObject());
         }
         Origin origin = Origin.of(state.getModifiedBy(), state.getFromAddress(), state.getFromInterface());
         json.endArray()

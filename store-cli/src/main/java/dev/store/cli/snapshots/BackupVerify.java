@@ -85,11 +85,13 @@ final class BackupVerify extends OfflineCommand {
             long bytes = Long.parseLong(tool.result("bytes"));
             long secrets = Long.parseLong(tool.result("secrets"));
             if (json()) {
-                return windows.print("", document -> document.field("history", tool.result("history"))
-                        .field("revision", tool.revision())
-                        .field("objects", objects)
-                        .field("bytes", bytes)
-                        .field("secrets", secrets));
+                return windows.print(
+                        "",
+                        document -> document.field("history", tool.result("history"))
+                                .field("revision", tool.revision())
+                                .field("objects", objects)
+                                .field("bytes", bytes)
+                                .field("secrets", secrets));
             }
             context.println("verified: read " + objects + " objects (" + Text.bytes(bytes) + "), restored "
                     + BackupRestore.title(tool) + ", and decrypted "

@@ -57,10 +57,12 @@ record InstanceChange(InstanceState present, InstanceState wanted) {
         if (wanted.getOverride().getWeight() != 0) {
             visible.setWeight(wanted.getOverride().getWeight());
         }
-        visible.getChecksBuilderList().stream().filter(Check.Builder::hasHttp).forEach(check -> check.getHttpBuilder()
-                .clearBody()
-                .getHeadersBuilderList()
-                .forEach(HttpHeader.Builder::clearValue));
+        visible.getChecksBuilderList().stream()
+                .filter(Check.Builder::hasHttp)
+                .forEach(check -> check.getHttpBuilder()
+                        .clearBody()
+                        .getHeadersBuilderList()
+                        .forEach(HttpHeader.Builder::clearValue));
         Instance live = present.getDrainedByNode()
                 ? present.getInstance().toBuilder().clearDraining().build()
                 : present.getInstance();
@@ -76,11 +78,13 @@ record InstanceChange(InstanceState present, InstanceState wanted) {
 
     void write(RestoreWriter writer, String namespace) {
         if (!wanted.hasInstance()) {
-            writer.send(Methods.deregister(), id -> DeregisterRequest.newBuilder()
-                    .setNamespace(namespace)
-                    .setOperation(id)
-                    .setRef(ref())
-                    .build());
+            writer.send(
+                    Methods.deregister(),
+                    id -> DeregisterRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setOperation(id)
+                            .setRef(ref())
+                            .build());
             return;
         }
         RegisterRequest.Builder registration = RegisterRequest.newBuilder()

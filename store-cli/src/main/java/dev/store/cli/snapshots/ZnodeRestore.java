@@ -181,11 +181,13 @@ final class ZnodeRestore implements RestorePlan {
     public void write(Json document) throws IOException {
         RestoreWriter writer = new RestoreWriter(client, "Znodes");
         for (ImportBatch batch : batches()) {
-            writer.send(Methods.importWrite(), id -> ImportRequest.newBuilder()
-                    .setNamespace(namespace)
-                    .setOperation(id)
-                    .setBatch(batch)
-                    .build());
+            writer.send(
+                    Methods.importWrite(),
+                    id -> ImportRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setOperation(id)
+                            .setBatch(batch)
+                            .build());
             writer.count(batch.getZnodesCount());
         }
         listing.showWritten(document, writer.written());

@@ -51,7 +51,9 @@ abstract class PolicyHistory extends CallCommand {
                                 .build());
         Listing<ConfigEntry> versions = listing("versions", ConfigHistory.columns(response.getNewestVersion()));
         versions.add(response.getVersionsList());
-        return versions.print("no versions", document -> document.field("newest_version", response.getNewestVersion())
-                .field("more", response.getMore()));
+        return versions.print(
+                "no versions",
+                document -> document.field("newest_version", response.getNewestVersion())
+                        .field("more", response.getMore()));
     }
 }

@@ -26,8 +26,9 @@ abstract class PolicyList extends CallCommand {
                         .field("comment", entry.getComment())
                         .field("published_at_ms", entry.getPublishedAtMs())
                         .field("revision", entry.getRevision()))
-                .cell(kind.field().toUpperCase(Locale.ROOT), entry -> entry.getKey()
-                        .getName())
+                .cell(
+                        kind.field().toUpperCase(Locale.ROOT),
+                        entry -> entry.getKey().getName())
                 .cell("VERSION", entry -> Long.toString(entry.getVersion()))
                 .rightAligned()
                 .cell("PUBLISHED", entry -> Text.time(entry.getPublishedAtMs()))

@@ -35,8 +35,10 @@ final class RoutingText {
             text.append(
                     table.render(context.terminal().out() ? context.terminal().columns() : 0, true));
         }
-        destinations.stream().flatMap(RoutingText::details).distinct().forEach(line -> text.append(line)
-                .append('\n'));
+        destinations.stream()
+                .flatMap(RoutingText::details)
+                .distinct()
+                .forEach(line -> text.append(line).append('\n'));
     }
 
     private static Stream<String> details(TrafficDestination destination) {

@@ -14,13 +14,12 @@ final class Operations {
     private Operations() {}
 
     static TxnOp of(String name, List<ByteString> parameters, OperationOptions options) {
-        TxnOp operation =
-                switch (name) {
-                    case "put" -> put(parameters, options);
-                    case "get", "range" -> get(parameters, options);
-                    case "del", "delete" -> del(parameters, options);
-                    default -> throw new IllegalArgumentException("\"" + name + "\" (expected: put, get or del)");
-                };
+        TxnOp operation = switch (name) {
+            case "put" -> put(parameters, options);
+            case "get", "range" -> get(parameters, options);
+            case "del", "delete" -> del(parameters, options);
+            default -> throw new IllegalArgumentException("\"" + name + "\" (expected: put, get or del)");
+        };
         options.requireAllKnown(name);
         return operation;
     }

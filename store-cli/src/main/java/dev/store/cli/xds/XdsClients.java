@@ -61,11 +61,13 @@ final class XdsClients extends CallCommand {
                 ListXdsClientsRequest.newBuilder().setRefused(refused).build());
         Listing<XdsClient> clients = listing("clients", COLUMNS);
         clients.add(response.getClientsList());
-        response.getSilentMembersList().forEach(member -> context.err()
-                .println("store: " + member + " is not responding; its clients are not listed"));
+        response.getSilentMembersList()
+                .forEach(member ->
+                        context.err().println("store: " + member + " is not responding; its clients are not listed"));
         for (XdsClient client : cluster.json() ? List.<XdsClient>of() : response.getClientsList()) {
-            client.getWarningsList().forEach(warning -> context.err()
-                    .println(Text.escapeControls("warning: " + client.getNode() + ": " + warning)));
+            client.getWarningsList()
+                    .forEach(warning -> context.err()
+                            .println(Text.escapeControls("warning: " + client.getNode() + ": " + warning)));
         }
         if (response.getMore()) {
             context.err().println("store: there are more clients than are shown");

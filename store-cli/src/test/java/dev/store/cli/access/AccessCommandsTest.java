@@ -65,17 +65,21 @@ class AccessCommandsTest {
     @Test
     void laterCommandsUseTheLoginToken() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
-                unary(AccessGrpc.getLoginMethod(), request -> LoginResponse.newBuilder()
-                        .setToken("token of " + request.getUser().length())
-                        .setExpiresAtMs(1_000)
-                        .build()),
+                unary(
+                        AccessGrpc.getLoginMethod(),
+                        request -> LoginResponse.newBuilder()
+                                .setToken("token of " + request.getUser().length())
+                                .setExpiresAtMs(1_000)
+                                .build()),
                 unary(AccessGrpc.getLogoutMethod(), request -> LogoutResponse.getDefaultInstance()),
-                unary(AccessGrpc.getWhoAmIMethod(), request -> WhoAmIResponse.newBuilder()
-                        .setPrincipal("alice")
-                        .addRoles("shop")
-                        .addGrants(SHOP)
-                        .setMode(AccessMode.ACCESS_MODE_ENFORCE)
-                        .build()))) {
+                unary(
+                        AccessGrpc.getWhoAmIMethod(),
+                        request -> WhoAmIResponse.newBuilder()
+                                .setPrincipal("alice")
+                                .addRoles("shop")
+                                .addGrants(SHOP)
+                                .setMode(AccessMode.ACCESS_MODE_ENFORCE)
+                                .build()))) {
             CommandRun spaced = run(member, "login", "alice", "--password-stdin");
             assertThat(spaced.exitCode()).as(spaced.err()).isEqualTo(ExitCode.OK);
             assertThat(spaced.out()).isEqualTo("logged in as alice until 1970-01-01T00:00:01Z, context default\n");
@@ -220,12 +224,17 @@ class AccessCommandsTest {
     void usersAndTokensAreCreatedWithTheirRoles() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
                 unary(AccessGrpc.getChangeUserMethod(), request -> ChangeUserResponse.getDefaultInstance()),
-                unary(AccessGrpc.getListUsersMethod(), request -> ListUsersResponse.newBuilder()
-                        .addUsers(AccessUser.newBuilder().setName("alice").addRoles("shop"))
-                        .build()),
-                unary(AccessGrpc.getCreateTokenMethod(), request -> CreateTokenResponse.newBuilder()
-                        .setSecret("secret of " + request.getName())
-                        .build()))) {
+                unary(
+                        AccessGrpc.getListUsersMethod(),
+                        request -> ListUsersResponse.newBuilder()
+                                .addUsers(
+                                        AccessUser.newBuilder().setName("alice").addRoles("shop"))
+                                .build()),
+                unary(
+                        AccessGrpc.getCreateTokenMethod(),
+                        request -> CreateTokenResponse.newBuilder()
+                                .setSecret("secret of " + request.getName())
+                                .build()))) {
             assertThat(run(member, "user", "add", "alice", "--role", "shop", "--password-stdin")
                             .exitCode())
                     .isEqualTo(ExitCode.OK);

@@ -60,9 +60,11 @@ class CertCommandsTest {
                         .trustManager(directory.resolve("ca.pem").toFile())
                         .clientAuth(ClientAuth.REQUIRE)
                         .build(),
-                unary(KVGrpc.getGetMethod(), request -> GetResponse.newBuilder()
-                        .setEntry(KeyValue.newBuilder().setKey(request.getKey()))
-                        .build()))) {
+                unary(
+                        KVGrpc.getGetMethod(),
+                        request -> GetResponse.newBuilder()
+                                .setEntry(KeyValue.newBuilder().setKey(request.getKey()))
+                                .build()))) {
             for (String name : List.of("127.0.0.1", "n1.member.store", "store-1.example.com", "10.0.0.1")) {
                 CommandRun get = CommandRun.against(member.endpoint())
                         .with("STORE_CA", file("ca.pem"))

@@ -26,8 +26,10 @@ class ValueFormatsTest {
             }
             case "list" -> {
                 check(meaning, () -> String.join(" ", ListOptions.parse("--tag", List.of(text))));
-                check(meaning, () -> text(options("--endpoints", text).endpoints(Map.of()))
-                        .replace(":7400", ""));
+                check(
+                        meaning,
+                        () -> text(options("--endpoints", text).endpoints(Map.of()))
+                                .replace(":7400", ""));
             }
             default -> assertThat(kind).isIn("size", "truth");
         }

@@ -157,8 +157,9 @@ class ConfigCommandsTest {
 
     @Test
     void getPrintsExactlyTheContentAndAsksAsAnInstance() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getGetMethod(),
+                request -> ConfigGetResponse.newBuilder()
                         .setHeader(HEADER)
                         .setEntry(entry(3, "max: 1\u001b[2J"))
                         .build()))) {
@@ -179,8 +180,9 @@ class ConfigCommandsTest {
 
     @Test
     void getSaysThatAVersionIsADeletion() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(ConfigGrpc.getGetMethod(), request -> ConfigGetResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getGetMethod(),
+                request -> ConfigGetResponse.newBuilder()
                         .setEntry(entry(3, "").setDeleted(true))
                         .build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "get", "pay/a", "--version", "3");
@@ -192,8 +194,9 @@ class ConfigCommandsTest {
 
     @Test
     void historyIsATable() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getHistoryMethod(),
+                request -> ConfigHistoryResponse.newBuilder()
                         .setHeader(HEADER)
                         .setNewestVersion(2)
                         .addVersions(entry(2, "b"))
@@ -236,10 +239,10 @@ class ConfigCommandsTest {
 
     @Test
     void diffAndSearchAndSchemaPrintWhatCameBack() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(ConfigGrpc.getDiffMethod(), request -> ConfigDiffResponse.newBuilder()
-                        .setUnified("@@\n-a\n")
-                        .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getDiffMethod(),
+                request ->
+                        ConfigDiffResponse.newBuilder().setUnified("@@\n-a\n").build()))) {
             assertThat(CommandRun.against(member.endpoint())
                             .run("config", "diff", "g/a", "1", "2")
                             .out())
@@ -252,8 +255,9 @@ class ConfigCommandsTest {
             assertThat(run.err()).contains("nothing found");
         }
         Path schema = Files.writeString(directory.resolve("s.json"), "{}");
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getSetSchemaMethod(), request -> ConfigSetSchemaResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getSetSchemaMethod(),
+                request -> ConfigSetSchemaResponse.newBuilder()
                         .addViolations(ConfigViolation.newBuilder()
                                 .setKey(KEY)
                                 .setVersion(2)
@@ -269,8 +273,9 @@ class ConfigCommandsTest {
 
     @Test
     void grayStartSendsTheRule() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getStartGrayMethod(),
+                request -> ConfigGrayResponse.newBuilder()
                         .setHeader(HEADER)
                         .setVersion(4)
                         .setNewestVersion(3)
@@ -305,12 +310,14 @@ class ConfigCommandsTest {
     void aSubscriberThatRejectsTheOldVersionDoesNotBlockPromotion() throws IOException {
         AtomicBoolean promoted = new AtomicBoolean();
         try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
-                        .setGrayVersion(promoted.get() ? 0 : 3)
-                        .addReceipts(receipt("i-1", 3, 3))
-                        .addReceipts(receipt("i-2", promoted.get() ? 3 : 2, 1))
-                        .addSilentMembers("n3")
-                        .build()),
+                unary(
+                        ConfigGrpc.getReceiptsMethod(),
+                        request -> ConfigReceiptsResponse.newBuilder()
+                                .setGrayVersion(promoted.get() ? 0 : 3)
+                                .addReceipts(receipt("i-1", 3, 3))
+                                .addReceipts(receipt("i-2", promoted.get() ? 3 : 2, 1))
+                                .addSilentMembers("n3")
+                                .build()),
                 unary(ConfigGrpc.getPromoteGrayMethod(), request -> {
                     promoted.set(request.getExpectedVersion() == 3);
                     return ConfigGrayResponse.newBuilder()
@@ -337,8 +344,9 @@ class ConfigCommandsTest {
 
     @Test
     void receiptsShowLaggingSubscribersAndUnresponsiveMembers() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getReceiptsMethod(),
+                request -> ConfigReceiptsResponse.newBuilder()
                         .addSilentMembers("n3")
                         .addReceipts(ConfigReceipt.newBuilder()
                                 .setInstance(ConfigInstance.newBuilder().setId("i-1"))
@@ -377,8 +385,9 @@ class ConfigCommandsTest {
                 .setRunningVersion(2)
                 .setFailure("fee: not a number")
                 .build();
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getReceiptsMethod(),
+                request -> ConfigReceiptsResponse.newBuilder()
                         .setGrayVersion(3)
                         .addReceipts(rejected)
                         .build()))) {
@@ -394,8 +403,9 @@ class ConfigCommandsTest {
         ConfigReceipt rejected =
                 receipt("i-1", 3, 2).toBuilder().setFailure("bad fee").build();
         AtomicInteger polls = new AtomicInteger();
-        try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getReceiptsMethod(), request -> ConfigReceiptsResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                ConfigGrpc.getReceiptsMethod(),
+                request -> ConfigReceiptsResponse.newBuilder()
                         .setGrayVersion(3)
                         .addReceipts(polls.getAndIncrement() == 0 ? rejected : receipt("i-2", 3, 3))
                         .build()))) {

@@ -53,9 +53,10 @@ class ContentSourcesTest {
                 store.run("config", "import", directory.toString());
 
                 assertThat(store.exitCode()).as(store.err()).isZero();
-                assertThat(published).hasSizeGreaterThanOrEqualTo(4).allSatisfy(request -> assertThat(
-                                request.getDrafts(0).getContent())
-                        .isEqualTo(ByteString.copyFromUtf8(content)));
+                assertThat(published)
+                        .hasSizeGreaterThanOrEqualTo(4)
+                        .allSatisfy(request -> assertThat(request.getDrafts(0).getContent())
+                                .isEqualTo(ByteString.copyFromUtf8(content)));
                 published.clear();
             }
         }

@@ -34,12 +34,14 @@ class ContentWarningsTest {
     @BeforeAll
     static void start() throws IOException {
         member = ScriptedMember.start(
-                unary(ConfigGrpc.getStartGrayMethod(), request -> ConfigGrayResponse.newBuilder()
-                        .addAllWarnings(
-                                request.getDraft().getKey().getGroup().equals("warned")
-                                        ? List.of("from the server")
-                                        : List.of())
-                        .build()),
+                unary(
+                        ConfigGrpc.getStartGrayMethod(),
+                        request -> ConfigGrayResponse.newBuilder()
+                                .addAllWarnings(
+                                        request.getDraft().getKey().getGroup().equals("warned")
+                                                ? List.of("from the server")
+                                                : List.of())
+                                .build()),
                 unary(ConfigGrpc.getPublishMethod(), request -> {
                     ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder();
                     request.getDraftsList()

@@ -71,10 +71,13 @@ class ExportDirectoryTest {
 
     private CommandRun export(String into, String group, ConfigEntry... entries) throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
-                noSchemas(), unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .addAllEntries(List.of(entries))
-                        .build()))) {
+                noSchemas(),
+                unary(
+                        ConfigGrpc.getListMethod(),
+                        request -> ConfigListResponse.newBuilder()
+                                .setHeader(HEADER)
+                                .addAllEntries(List.of(entries))
+                                .build()))) {
             return CommandRun.against(member.endpoint())
                     .run("config", "export", directory.resolve(into).toString(), "--overwrite", "--group", group);
         }
@@ -141,11 +144,14 @@ class ExportDirectoryTest {
     @Test
     void allPagesOfAnExportAreOfOneRevision() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
-                noSchemas(), unary(ConfigGrpc.getListMethod(), request -> ConfigListResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .addEntries(request.hasAfter() ? entry("g/b", "1") : entry("g/a", "1"))
-                        .setMore(!request.hasAfter())
-                        .build()))) {
+                noSchemas(),
+                unary(
+                        ConfigGrpc.getListMethod(),
+                        request -> ConfigListResponse.newBuilder()
+                                .setHeader(HEADER)
+                                .addEntries(request.hasAfter() ? entry("g/b", "1") : entry("g/a", "1"))
+                                .setMore(!request.hasAfter())
+                                .build()))) {
             CommandRun.against(member.endpoint())
                     .run("config", "export", directory.resolve("ex").toString());
 
@@ -304,9 +310,10 @@ class ExportDirectoryTest {
         export("ex", "", entry("pay/a", "2"));
 
         try (Stream<Path> all = Files.walk(directory.resolve("ex"))) {
-            assertThat(all).hasSize(4).allSatisfy(path -> assertThat(
-                            PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                    .endsWith("------"));
+            assertThat(all)
+                    .hasSize(4)
+                    .allSatisfy(path -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                            .endsWith("------"));
         }
     }
 
@@ -318,8 +325,9 @@ class ExportDirectoryTest {
 
     @Test
     void aTextEntryKeepsAnExtensionThatImpliesNoOtherType() {
-        assertThat(Stream.of("nginx.conf", "a.json", "b").map(name -> new ExportedNames()
-                        .reserve(ConfigText.key("g/" + name), ConfigType.CONFIG_TYPE_TEXT)))
+        assertThat(Stream.of("nginx.conf", "a.json", "b")
+                        .map(name ->
+                                new ExportedNames().reserve(ConfigText.key("g/" + name), ConfigType.CONFIG_TYPE_TEXT)))
                 .containsExactly("g/nginx.conf", "g/a.json.txt", "g/b.txt");
     }
 }

@@ -9,10 +9,13 @@ import org.junit.jupiter.api.Test;
 /** Tests the abbreviation of the long numbers that follow a restore. */
 class ShortNumbersTest {
     private static long expand(String given) {
-        return ShortNumbers.expand("version", given, before -> Stream.of(3168702475101L, 3168702475100L, 2L, 1L)
-                .filter(number -> before == 0 || number < before)
-                .limit(2)
-                .toList());
+        return ShortNumbers.expand(
+                "version",
+                given,
+                before -> Stream.of(3168702475101L, 3168702475100L, 2L, 1L)
+                        .filter(number -> before == 0 || number < before)
+                        .limit(2)
+                        .toList());
     }
 
     @Test

@@ -58,8 +58,9 @@ class LockCommandsTest {
 
     @Test
     void listShowsEachLockInATableAndAsJson() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(LocksGrpc.getListLocksMethod(), q -> ListLocksResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                LocksGrpc.getListLocksMethod(),
+                q -> ListLocksResponse.newBuilder()
                         .addLocks(LockSummary.newBuilder()
                                 .setName("jobs/nightly")
                                 .setHolderCount(1)
@@ -81,8 +82,9 @@ class LockCommandsTest {
 
     @Test
     void showListsHoldersAndWaiters() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(LocksGrpc.getDescribeLockMethod(), q -> DescribeLockResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                LocksGrpc.getDescribeLockMethod(),
+                q -> DescribeLockResponse.newBuilder()
                         .setHeader(HEADER)
                         .setHolderCount(1)
                         .addHolders(HOLDER)

@@ -65,8 +65,11 @@ class NamespaceCommandsTest {
         CommandRun run = run("namespace", "quota", "shop", "--bytes", "1KiB", "--keys", "none");
 
         assertThat(run.out()).isEqualTo("revision 9\n");
-        assertThat(set).singleElement().satisfies(request -> assertThat(request.getQuota())
-                .isEqualTo(Quota.newBuilder().setBytes(1_024).setLeases(5).build()));
+        assertThat(set)
+                .singleElement()
+                .satisfies(request -> assertThat(request.getQuota())
+                        .isEqualTo(
+                                Quota.newBuilder().setBytes(1_024).setLeases(5).build()));
     }
 
     @Test

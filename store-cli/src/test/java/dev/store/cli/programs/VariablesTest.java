@@ -42,8 +42,8 @@ class VariablesTest {
                 .hasSize(1);
         assertThatThrownBy(() -> of(Map.of("a", "é".repeat(Variables.MAX_VARIABLE_BYTES / 2))))
                 .hasMessageContaining("\"a\" is larger than 128 KiB");
-        assertThatThrownBy(
-                        () -> Variables.checkTotalSize(of(Map.of("a", Collections.nCopies(11, "x".repeat(100_000))))))
+        assertThatThrownBy(() ->
+                        Variables.checkTotalSize(of(Map.of("a", Collections.nCopies(11, "x".repeat(100_000))))))
                 .hasMessageContaining("1 MiB");
     }
 

@@ -72,8 +72,9 @@ class ServiceCommandsTest {
     }
 
     private static ScriptedMember resolving(ResolveResponse.Builder response) throws IOException {
-        return ScriptedMember.start(unary(DiscoveryGrpc.getResolveMethod(), q -> response.setHeader(HEADER)
-                .build()));
+        return ScriptedMember.start(unary(
+                DiscoveryGrpc.getResolveMethod(),
+                q -> response.setHeader(HEADER).build()));
     }
 
     @Test
@@ -148,11 +149,13 @@ class ServiceCommandsTest {
                 .setDefaultVersion("2")
                 .build();
         try (ScriptedMember member = ScriptedMember.start(
-                unary(DiscoveryGrpc.getResolveMethod(), q -> ResolveResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .setKnown(true)
-                        .setPolicy(before)
-                        .build()),
+                unary(
+                        DiscoveryGrpc.getResolveMethod(),
+                        q -> ResolveResponse.newBuilder()
+                                .setHeader(HEADER)
+                                .setKnown(true)
+                                .setPolicy(before)
+                                .build()),
                 unary(
                         DiscoveryGrpc.getSetPolicyMethod(),
                         q -> SetPolicyResponse.newBuilder().setHeader(HEADER).build()))) {
@@ -217,8 +220,9 @@ class ServiceCommandsTest {
             CommandRun none = CommandRun.against(member.endpoint()).run("service", "check", "pay", "h1", "2");
             assertThat(none.exitCode()).isEqualTo(ExitCode.NO);
         }
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(DiscoveryGrpc.getUpdateCheckMethod(), q -> UpdateCheckResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getUpdateCheckMethod(),
+                q -> UpdateCheckResponse.newBuilder()
                         .setHeader(HEADER)
                         .setChanged(true)
                         .build()))) {
@@ -238,8 +242,9 @@ class ServiceCommandsTest {
 
     @Test
     void deregisterOfAMissingInstanceExitsWithOne() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(DiscoveryGrpc.getDeregisterMethod(), q -> DeregisterResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getDeregisterMethod(),
+                q -> DeregisterResponse.newBuilder()
                         .setHeader(HEADER)
                         .setFound(q.getRef().getId().equals("1"))
                         .build()))) {
@@ -289,8 +294,9 @@ class ServiceCommandsTest {
                 .setCritical(1)
                 .setLastChangeRevision(41)
                 .build();
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(DiscoveryGrpc.getListServicesMethod(), q -> ListServicesResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getListServicesMethod(),
+                q -> ListServicesResponse.newBuilder()
                         .setHeader(HEADER)
                         .addServices(pay)
                         .build()))) {
@@ -328,10 +334,12 @@ class ServiceCommandsTest {
                 unary(
                         DiscoveryGrpc.getRegisterMethod(),
                         q -> RegisterResponse.newBuilder().setHeader(HEADER).build()),
-                unary(DiscoveryGrpc.getDeregisterMethod(), q -> DeregisterResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .setFound(true)
-                        .build()))) {
+                unary(
+                        DiscoveryGrpc.getDeregisterMethod(),
+                        q -> DeregisterResponse.newBuilder()
+                                .setHeader(HEADER)
+                                .setFound(true)
+                                .build()))) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("service", "register", "pay", "10.0.0.7:80", "--", "/no/such/command");
 
@@ -379,8 +387,9 @@ class ServiceCommandsTest {
 
     @Test
     void registerWarnsWhenItReplacesAnInstanceAtAnotherAddress() throws IOException {
-        try (ScriptedMember member =
-                ScriptedMember.start(unary(DiscoveryGrpc.getRegisterMethod(), q -> RegisterResponse.newBuilder()
+        try (ScriptedMember member = ScriptedMember.start(unary(
+                DiscoveryGrpc.getRegisterMethod(),
+                q -> RegisterResponse.newBuilder()
                         .setReplacedAddress("10.0.0.1")
                         .build()))) {
             assertThat(CommandRun.against(member.endpoint())
@@ -468,9 +477,10 @@ class ServiceCommandsTest {
     void weightTakesANumberOrAReset() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(unary(
                 DiscoveryGrpc.getUpdateInstanceMethod(), request -> UpdateInstanceResponse.getDefaultInstance()))) {
-            assertThat(Stream.of(" 5", " --reset", "", " 5 --reset").map(rest -> CommandRun.against(member.endpoint())
-                            .run(("service weight pay h 1" + rest).split(" "))
-                            .exitCode()))
+            assertThat(Stream.of(" 5", " --reset", "", " 5 --reset")
+                            .map(rest -> CommandRun.against(member.endpoint())
+                                    .run(("service weight pay h 1" + rest).split(" "))
+                                    .exitCode()))
                     .containsExactly(0, 0, 2, 2);
             assertThat(member.requests().toString()).contains("weight: 5", "reset_weight: true");
         }

@@ -77,8 +77,8 @@ class SnapshotSaveTest {
     @Test
     void savingWithoutAQuorumRequiresStale() throws Exception {
         byte[] sum = correctSha256();
-        try (ScriptedMember survivor = ScriptedMember.start(
-                new ScriptedMember.Stub<>(MaintenanceGrpc.getSnapshotMethod(), (request, observer) -> {
+        try (ScriptedMember survivor = ScriptedMember.start(new ScriptedMember.Stub<>(
+                MaintenanceGrpc.getSnapshotMethod(), (request, observer) -> {
                     if (request.getOnlyCurrent()) {
                         throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                     }

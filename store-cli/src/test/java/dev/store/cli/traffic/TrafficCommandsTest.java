@@ -62,10 +62,12 @@ class TrafficCommandsTest {
                     }
                     return response.build();
                 }),
-                unary(TrafficGrpc.getExplainMethod(), request -> TrafficExplainResponse.newBuilder()
-                        .addNotes("service x has no instances")
-                        .addIgnoredWithDefaultRoute("timeout")
-                        .build()));
+                unary(
+                        TrafficGrpc.getExplainMethod(),
+                        request -> TrafficExplainResponse.newBuilder()
+                                .addNotes("service x has no instances")
+                                .addIgnoredWithDefaultRoute("timeout")
+                                .build()));
     }
 
     private static TrafficSubscriberGroup.Builder group(TrafficSupport support, int count, String agent) {
@@ -181,18 +183,23 @@ class TrafficCommandsTest {
     @Test
     void rollbackRestoresThePreviousStableVersionAndExpectsTheNewest() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(
-                unary(ConfigGrpc.getHistoryMethod(), request -> ConfigHistoryResponse.newBuilder()
-                        .setNewestVersion(5)
-                        .addVersions(ConfigEntry.newBuilder().setVersion(5))
-                        .addVersions(ConfigEntry.newBuilder().setVersion(4).setGray(true))
-                        .addVersions(ConfigEntry.newBuilder().setVersion(3))
-                        .build()),
-                unary(ConfigGrpc.getRollbackMethod(), request -> ConfigPublishResponse.newBuilder()
-                        .addOutcomes(ConfigOutcome.newBuilder()
-                                .setKey(request.getKey())
-                                .setVersion(6)
-                                .setChanged(true))
-                        .build()))) {
+                unary(
+                        ConfigGrpc.getHistoryMethod(),
+                        request -> ConfigHistoryResponse.newBuilder()
+                                .setNewestVersion(5)
+                                .addVersions(ConfigEntry.newBuilder().setVersion(5))
+                                .addVersions(
+                                        ConfigEntry.newBuilder().setVersion(4).setGray(true))
+                                .addVersions(ConfigEntry.newBuilder().setVersion(3))
+                                .build()),
+                unary(
+                        ConfigGrpc.getRollbackMethod(),
+                        request -> ConfigPublishResponse.newBuilder()
+                                .addOutcomes(ConfigOutcome.newBuilder()
+                                        .setKey(request.getKey())
+                                        .setVersion(6)
+                                        .setChanged(true))
+                                .build()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("traffic", "rollback", "payments");
 
             assertThat(run.err()).isEmpty();

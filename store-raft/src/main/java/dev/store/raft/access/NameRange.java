@@ -34,8 +34,9 @@ public record NameRange(ByteString from, @Nullable ByteString to) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             int last = prefix.byteAt(i) & 0xff;
             if (last != 0xff) {
-                return new NameRange(
-                        prefix, prefix.substring(0, i).concat(ByteString.copyFrom(new byte[] {(byte) (last + 1)})));
+                return new NameRange(prefix, prefix.substring(0, i).concat(ByteString.copyFrom(new byte[] {
+                    (byte) (last + 1)
+                })));
             }
         }
         return new NameRange(prefix, null);

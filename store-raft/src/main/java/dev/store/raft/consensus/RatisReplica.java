@@ -230,8 +230,12 @@ public final class RatisReplica implements Replica {
     }
 
     private CompletableFuture<KeepAliveReply> renewAtLeader(String namespace, List<Long> leaseIds) {
-        return core.progress().heartbeats().observe(core.local().currentTerm().thenCompose(own -> core.leader()
-                .call(timeout, member -> member.keepAlive(own, namespace, leaseIds))));
+        return core.progress()
+                .heartbeats()
+                .observe(core.local()
+                        .currentTerm()
+                        .thenCompose(own ->
+                                core.leader().call(timeout, member -> member.keepAlive(own, namespace, leaseIds))));
     }
 
     @Override

@@ -136,8 +136,10 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.readIndex = new ReadIndex(
                 raft.id(), this::lead, voters::currentTerm, this::commitNoOp, timer, replies, electionMax);
         this.commitNotifier = new CommitNotifier(raft::division, leadership, appenders, timer, electionMax);
-        this.restored = new RestoredCluster(options, dependencies.clock(), () -> holder.with(Keyspace::incarnation)
-                .clusterId());
+        this.restored = new RestoredCluster(
+                options,
+                dependencies.clock(),
+                () -> holder.with(Keyspace::incarnation).clusterId());
         this.levels = new FeatureLevelNegotiator(leadership, holder, raft, options.maxFeatureLevel());
         this.proposer = newProposer(name);
         this.membership = new Membership(

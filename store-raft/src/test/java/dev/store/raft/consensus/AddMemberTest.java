@@ -94,8 +94,9 @@ class AddMemberTest {
             LogAppender second =
                     core.appenders().of(core.raft().division().getRaftConf()).get(0);
 
-            Cluster.await("n2 to count as caught up", () -> !second.getLeaderState()
-                    .isFollowerBootstrapping(second.getFollower()));
+            Cluster.await(
+                    "n2 to count as caught up",
+                    () -> !second.getLeaderState().isFollowerBootstrapping(second.getFollower()));
 
             CompletableFuture<Void> adding = CompletableFuture.runAsync(() -> refused(
                     ErrorCode.LEARNER_NOT_READY,

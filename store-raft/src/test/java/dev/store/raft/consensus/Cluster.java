@@ -135,14 +135,28 @@ public final class Cluster implements AutoCloseable {
             electFirstLeader();
         }
         // A founder without a log entry has not joined yet, and could not stand in for a member that a test stops.
-        await("the first log entry on every member", () -> nodes.values().stream()
-                .allMatch(node ->
-                        node.replica().core().raft().division().getRaftLog().getNextIndex() > 0));
+        await(
+                "the first log entry on every member",
+                () -> nodes.values().stream()
+                        .allMatch(node -> node.replica()
+                                        .core()
+                                        .raft()
+                                        .division()
+                                        .getRaftLog()
+                                        .getNextIndex()
+                                > 0));
         // Ratis stores the configuration when it applies that entry. Without it, a member cannot tell that it was
         // moved.
-        await("every member to apply it", () -> nodes.values().stream()
-                .allMatch(node ->
-                        node.replica().core().raft().division().getInfo().getLastAppliedIndex() >= 0));
+        await(
+                "every member to apply it",
+                () -> nodes.values().stream()
+                        .allMatch(node -> node.replica()
+                                        .core()
+                                        .raft()
+                                        .division()
+                                        .getInfo()
+                                        .getLastAppliedIndex()
+                                >= 0));
     }
 
     /** With long election timeouts, a split vote would outlast the test. So one member's timer fires each second. */

@@ -168,8 +168,10 @@ class FoundingTest {
         cluster.restart("n2");
         cluster.putWithRetries("n1", "k", "new");
         long committed = cluster.log("n1").getCommittedIndex();
-        Cluster.await("the report of n2", () -> cluster.replica("n1").core().raft().division().getCommitInfos().stream()
-                .allMatch(member -> member.getCommitIndex() >= committed));
+        Cluster.await(
+                "the report of n2",
+                () -> cluster.replica("n1").core().raft().division().getCommitInfos().stream()
+                        .allMatch(member -> member.getCommitIndex() >= committed));
         assertThat(problems("n2")).doesNotContain("lost entries");
         cluster.stop("n2");
 

@@ -98,8 +98,9 @@ class LostConnectionsTest {
 
         cluster.putWithRetries(leader, "after silence", "v");
 
-        Cluster.await("the write on the follower", () -> cluster.readLocal(follower, "after silence")
-                .equals("v"));
+        Cluster.await(
+                "the write on the follower",
+                () -> cluster.readLocal(follower, "after silence").equals("v"));
         assertThat(cluster.read(follower, "after silence")).isEqualTo("v");
     }
 

@@ -36,7 +36,8 @@ final class MembershipChanges {
     }
 
     static void isRefusal(ErrorCode code, Throwable thrown) {
-        assertThat(thrown).isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code())
-                .isEqualTo(code));
+        assertThat(thrown)
+                .isInstanceOfSatisfying(
+                        StoreException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 }

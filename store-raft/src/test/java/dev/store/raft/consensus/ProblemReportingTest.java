@@ -81,7 +81,8 @@ class ProblemReportingTest {
 
     private static void awaitProblem(Cluster cluster, String member, String text) {
         Cluster.await(
-                text, () -> Cluster.get(cluster.replica(member).localCalls().status()).getProblemsList().stream()
+                text,
+                () -> Cluster.get(cluster.replica(member).localCalls().status()).getProblemsList().stream()
                         .anyMatch(problem -> problem.contains(text)));
         assertThat(cluster.node(member).dependencies().fatal).isEmpty();
     }

@@ -46,8 +46,9 @@ class PromotionTest {
                                     .setClientEndpoint(address.clientEndpoint()))
                             .build()));
             cluster.putWithRetries("n1", "k", "w");
-            Cluster.await("the write on the learner", () -> cluster.readLocal("n2", "k")
-                    .equals("w"));
+            Cluster.await(
+                    "the write on the learner",
+                    () -> cluster.readLocal("n2", "k").equals("w"));
             cluster.stop("n1");
 
             boolean promoted =

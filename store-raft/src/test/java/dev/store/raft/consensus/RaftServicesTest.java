@@ -67,9 +67,11 @@ class RaftServicesTest {
                 for (ServiceDescriptor service : List.of(
                         RaftClientProtocolServiceGrpc.getServiceDescriptor(),
                         AdminProtocolServiceGrpc.getServiceDescriptor())) {
-                    assertThat(service.getMethods()).isNotEmpty().allSatisfy(method -> assertThat(
-                                    call(channel, method).getCode())
-                            .isEqualTo(Status.Code.PERMISSION_DENIED));
+                    assertThat(service.getMethods())
+                            .isNotEmpty()
+                            .allSatisfy(
+                                    method -> assertThat(call(channel, method).getCode())
+                                            .isEqualTo(Status.Code.PERMISSION_DENIED));
                 }
             } finally {
                 channel.shutdownNow();

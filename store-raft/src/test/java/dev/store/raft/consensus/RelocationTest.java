@@ -123,22 +123,24 @@ class RelocationTest {
 
     /** Waits until every member's configuration has all new addresses, and no leader priorities. */
     private static void awaitListed(Cluster cluster) {
-        Cluster.await("the new addresses", () -> cluster.nodes.values().stream().allMatch(node -> {
-            List<MemberAddress> members = node.replica().info().members();
-            var peers = node.replica().core().raft().members();
-            return members.size() == cluster.nodes.size()
-                    && members.stream()
-                            .allMatch(member -> member.clientEndpoint()
-                                            .equals(cluster.address(member.name())
-                                                    .clientEndpoint())
-                                    && member.raftEndpoint()
-                                            .equals(cluster.address(member.name())
-                                                    .raftEndpoint()))
-                    && peers.stream()
-                            .allMatch(peer -> peer.getPriority() == 0
-                                    && peer.getAddress()
-                                            .equals(cluster.address(RaftIds.name(peer.getId()))
-                                                    .raftEndpoint()));
-        }));
+        Cluster.await(
+                "the new addresses",
+                () -> cluster.nodes.values().stream().allMatch(node -> {
+                    List<MemberAddress> members = node.replica().info().members();
+                    var peers = node.replica().core().raft().members();
+                    return members.size() == cluster.nodes.size()
+                            && members.stream()
+                                    .allMatch(member -> member.clientEndpoint()
+                                                    .equals(cluster.address(member.name())
+                                                            .clientEndpoint())
+                                            && member.raftEndpoint()
+                                                    .equals(cluster.address(member.name())
+                                                            .raftEndpoint()))
+                            && peers.stream()
+                                    .allMatch(peer -> peer.getPriority() == 0
+                                            && peer.getAddress()
+                                                    .equals(cluster.address(RaftIds.name(peer.getId()))
+                                                            .raftEndpoint()));
+                }));
     }
 }

@@ -97,12 +97,14 @@ class ReplacementTest {
             cluster.partition().heal();
             cluster.restart("n2");
             Cluster.get(leader.changeMembership(add(cluster.address("n2"))));
-            Cluster.await("the learner role", () -> cluster.replica("n2")
-                    .core()
-                    .raft()
-                    .division()
-                    .getInfo()
-                    .isListener());
+            Cluster.await(
+                    "the learner role",
+                    () -> cluster.replica("n2")
+                            .core()
+                            .raft()
+                            .division()
+                            .getInfo()
+                            .isListener());
             Cluster.get(leader.changeMembership(
                     MembershipChange.newBuilder().setPromote("n2").build()));
             Cluster.await(
@@ -150,8 +152,9 @@ class ReplacementTest {
     }
 
     private static void awaitReplacing(Cluster cluster, String leader, String name) {
-        Cluster.await("the replacement to be reported", () -> replacing(cluster, leader)
-                .contains(name));
+        Cluster.await(
+                "the replacement to be reported",
+                () -> replacing(cluster, leader).contains(name));
     }
 
     private static List<String> replacing(Cluster cluster, String leader) {

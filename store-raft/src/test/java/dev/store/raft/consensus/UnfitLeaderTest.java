@@ -28,11 +28,12 @@ class UnfitLeaderTest {
 
             cluster.putWithRetries(other, "key", "value");
 
-            await("the cause in the status", () -> Cluster.get(
-                            cluster.replica(other).localCalls().status())
-                    .getProblemsList()
-                    .toString()
-                    .contains("cannot call the client port of the running member " + blocked));
+            await(
+                    "the cause in the status",
+                    () -> Cluster.get(cluster.replica(other).localCalls().status())
+                            .getProblemsList()
+                            .toString()
+                            .contains("cannot call the client port of the running member " + blocked));
             await(
                     "the leader's view of both followers",
                     () -> cluster.replica(cluster.leader())

@@ -30,12 +30,16 @@ class HistoryPagingTest {
 
         List<List<KeyEvent>> parts = read(prefixed("k"), KEYS + 1);
 
-        assertThat(parts).hasSizeGreaterThan(10).allSatisfy(part -> assertThat(
-                        part.stream().mapToLong(KeyEvent::sizeBytes).sum())
-                .isLessThanOrEqualTo(PART));
+        assertThat(parts)
+                .hasSizeGreaterThan(10)
+                .allSatisfy(part -> assertThat(
+                                part.stream().mapToLong(KeyEvent::sizeBytes).sum())
+                        .isLessThanOrEqualTo(PART));
         List<KeyEvent> all = parts.stream().flatMap(List::stream).toList();
-        assertThat(all).hasSize(KEYS).allMatch(KeyEvent::isDelete).allSatisfy(event -> assertThat(event.previous())
-                .isNotNull());
+        assertThat(all)
+                .hasSize(KEYS)
+                .allMatch(KeyEvent::isDelete)
+                .allSatisfy(event -> assertThat(event.previous()).isNotNull());
         assertThat(all)
                 .extracting(KeyEvent::scopedKey)
                 .isSortedAccordingTo(ByteString.unsignedLexicographicalComparator());

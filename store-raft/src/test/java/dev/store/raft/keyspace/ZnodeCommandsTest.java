@@ -197,15 +197,15 @@ class ZnodeCommandsTest {
     }
 
     private void putRecord(ByteString key, Message.Builder value) {
-        assertThat(
-                        test.apply(Commands.command(Put.newBuilder()
+        assertThat(test.apply(
+                                Commands.command(Put.newBuilder()
                                                 .setKey(key)
                                                 .setValue(value.build().toByteString()))
                                         .toBuilder()
                                         .setArea(Area.AREA_RECORDS)
                                         .setPrincipal("system:test")
                                         .build())
-                                .hasFailure())
+                        .hasFailure())
                 .isFalse();
     }
 }

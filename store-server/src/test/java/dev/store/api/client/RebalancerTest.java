@@ -90,8 +90,12 @@ class RebalancerTest {
 
     private static List<String> subscribe(StoreClient client) {
         List<String> seen = new CopyOnWriteArrayList<>();
-        client.watch().key("k").from(1).start(batch -> batch.events()
-                .forEach(event -> seen.add("key " + event.entry().value().utf8())));
+        client.watch()
+                .key("k")
+                .from(1)
+                .start(batch -> batch.events()
+                        .forEach(
+                                event -> seen.add("key " + event.entry().value().utf8())));
         client.services()
                 .watch("s", update -> update.changed().forEach(changed -> seen.add("instance " + changed.id())));
         return seen;

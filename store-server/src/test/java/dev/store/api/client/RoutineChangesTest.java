@@ -273,11 +273,13 @@ class RoutineChangesTest {
             assertThat(other.locks().tryLock("l", Duration.ofSeconds(30)).join())
                     .isPresent();
             prolonged.letGo();
-            await("the removal", () -> other.services()
-                    .resolve(ServiceQuery.of("s"))
-                    .join()
-                    .instances()
-                    .isEmpty());
+            await(
+                    "the removal",
+                    () -> other.services()
+                            .resolve(ServiceQuery.of("s"))
+                            .join()
+                            .instances()
+                            .isEmpty());
         }
     }
 }

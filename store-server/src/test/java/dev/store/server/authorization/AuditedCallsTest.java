@@ -259,11 +259,12 @@ class AuditedCallsTest {
 
     /** Each line as the values of some of its fields, separated by spaces. */
     private static Stream<String> fields(List<JsonNode> lines, String... names) {
-        return lines.stream().map(line -> Stream.of(names)
-                .filter(line::has)
-                .map(line::get)
-                .map(value -> value.isTextual() ? value.asText() : value.toString())
-                .collect(Collectors.joining(" ")));
+        return lines.stream()
+                .map(line -> Stream.of(names)
+                        .filter(line::has)
+                        .map(line::get)
+                        .map(value -> value.isTextual() ? value.asText() : value.toString())
+                        .collect(Collectors.joining(" ")));
     }
 
     private static Set<String> methodsWith(String event, String principal, List<JsonNode> lines) {

@@ -143,13 +143,12 @@ final class GeneratedRequests {
     /** The other tenant's name or number, the default, and wildcards. */
     private List<?> values(FieldDescriptor field) {
         String name = field.getName();
-        List<String> words =
-                switch (name) {
-                    case "namespace" -> List.of(OtherTenantData.TENANT, "*");
-                    case "group", "groups" -> List.of(OtherTenantData.THEIRS, "", "*", "store.traffic");
-                    case "path" -> List.of(OtherTenantData.THEIRS, "", "*", OtherTenantData.THEIR_ZNODE, "/own");
-                    default -> List.of(OtherTenantData.THEIRS, "", "*");
-                };
+        List<String> words = switch (name) {
+            case "namespace" -> List.of(OtherTenantData.TENANT, "*");
+            case "group", "groups" -> List.of(OtherTenantData.THEIRS, "", "*", "store.traffic");
+            case "path" -> List.of(OtherTenantData.THEIRS, "", "*", OtherTenantData.THEIR_ZNODE, "/own");
+            default -> List.of(OtherTenantData.THEIRS, "", "*");
+        };
         return switch (field.getJavaType()) {
             case STRING -> words;
             case BYTE_STRING ->
@@ -182,15 +181,14 @@ final class GeneratedRequests {
             if (fill.word.isEmpty() || !wanted || taken) {
                 continue;
             }
-            Object value =
-                    switch (field.getJavaType()) {
-                        case STRING -> fill.word;
-                        case BYTE_STRING -> ByteString.copyFromUtf8(fill.word);
-                        case INT -> 1;
-                        case MESSAGE ->
-                            Math.min(depth, depth(type)) > 1 ? filled(field.getMessageType(), fill, depth - 1) : null;
-                        default -> null;
-                    };
+            Object value = switch (field.getJavaType()) {
+                case STRING -> fill.word;
+                case BYTE_STRING -> ByteString.copyFromUtf8(fill.word);
+                case INT -> 1;
+                case MESSAGE ->
+                    Math.min(depth, depth(type)) > 1 ? filled(field.getMessageType(), fill, depth - 1) : null;
+                default -> null;
+            };
             if (value != null) {
                 with(message, field, value);
             }

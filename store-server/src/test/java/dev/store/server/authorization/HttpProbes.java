@@ -104,22 +104,21 @@ final class HttpProbes {
             return "[]";
         }
         // These routes refuse fields that they do not know.
-        String body =
-                switch (path) {
-                    case "/v1/agent/service/register" -> """
+        String body = switch (path) {
+            case "/v1/agent/service/register" -> """
                             {"Name":"own","ID":"NAME","Check":{"CheckID":"NAME","TTL":"600s"}}""";
-                    case "/v1/agent/check/register" -> """
+            case "/v1/agent/check/register" -> """
                             {"Name":"NAME","ServiceID":"NAME","TTL":"600s"}""";
-                    case "/v1/agent/check/update/" -> """
+            case "/v1/agent/check/update/" -> """
                             {"Status":"critical"}""";
-                    case "/v1/catalog/register" -> """
+            case "/v1/catalog/register" -> """
                             {"Node":"NAME","Address":"192.0.2.1","Service":{"Service":"own","ID":"NAME"},
                             "Check":{"CheckID":"NAME","Status":"critical"}}""";
-                    case "/v1/catalog/deregister" -> """
+            case "/v1/catalog/deregister" -> """
                             {"Node":"NAME","ServiceID":"NAME","CheckID":"NAME"}""";
-                    default -> """
+            default -> """
                             {"Name":"own","ID":"NAME","Node":"NAME","TTL":"600s"}""";
-                };
+        };
         return name.isEmpty() ? "{}" : body.replace("NAME", name);
     }
 

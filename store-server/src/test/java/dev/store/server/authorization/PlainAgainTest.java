@@ -132,9 +132,10 @@ class PlainAgainTest {
                 publish("writer", secret),
                 publish("writer", draft("spring", "new").setSecret(true)));
 
-        assertThat(warnings).allSatisfy(some -> assertThat(some.toString())
-                .contains("lose access", "token:app", "token:manager", "reader")
-                .doesNotContain("revealer", "token:both", "administrator"));
+        assertThat(warnings)
+                .allSatisfy(some -> assertThat(some.toString())
+                        .contains("lose access", "token:app", "token:manager", "reader")
+                        .doesNotContain("revealer", "token:both", "administrator"));
         assertThat(publish("writer", secret)).isEmpty();
         assertThat(publish("writer", draft("fresh", "1").setSecret(true))).isEmpty();
     }

@@ -232,8 +232,9 @@ class SecretEntriesTest {
         startCanary("theirs/theirs", "canary: " + MARKER, false);
         publish(root, "spring/other.yaml", "plain-control: ${own/own:password}", false);
         try (ResponseCollector control = callEveryMethod("root", true)) {
-            TestCluster.await("the marker in a permitted response", () -> control.stream()
-                    .anyMatch(probe -> isMarked(probe.received())));
+            TestCluster.await(
+                    "the marker in a permitted response",
+                    () -> control.stream().anyMatch(probe -> isMarked(probe.received())));
         }
         for (String path : List.of("/spring/shop/default", "/spring/other/default", "/spring/other-default.yml")) {
             HttpResponse<String> permitted = http("root", path);

@@ -70,9 +70,10 @@ class SecretValuesTest {
                         .setRule(ConfigGrayRule.newBuilder().setPercent(1))
                         .build()));
 
-        assertThat(responses).allSatisfy(response -> assertThat(response.toString())
-                .contains("line 1: ", "will not arrive as written")
-                .doesNotContain("004217"));
+        assertThat(responses)
+                .allSatisfy(response -> assertThat(response.toString())
+                        .contains("line 1: ", "will not arrive as written")
+                        .doesNotContain("004217"));
     }
 
     @Test

@@ -144,8 +144,11 @@ class TenantIsolationTest {
             otherTenant.update();
 
             for (String route : routes) {
-                TestCluster.await("the marker in a response of " + route, () -> probes.stream()
-                        .anyMatch(probe -> probe.route().equals(route) && OtherTenantData.isMarked(probe.received())));
+                TestCluster.await(
+                        "the marker in a response of " + route,
+                        () -> probes.stream()
+                                .anyMatch(probe ->
+                                        probe.route().equals(route) && OtherTenantData.isMarked(probe.received())));
             }
             assertThat(containing(probes, "names nothing that a permission"))
                     .as("routes that check no permission")

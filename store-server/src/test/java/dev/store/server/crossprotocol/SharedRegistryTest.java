@@ -86,21 +86,28 @@ class SharedRegistryTest {
         HttpCalls http = new HttpCalls(node().clientEndpoint());
         Map<String, ServiceFinder> finders = new LinkedHashMap<>();
         finders.put(
-                "store.v1", service -> node()
+                "store.v1",
+                service -> node()
                         .discovery()
                         .resolve(ResolveRequest.newBuilder().setService(service).build())
                         .getInstancesList()
                         .stream()
                         .anyMatch(instance -> instance.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL));
-        finders.put("Consul", service -> !http.get("/v1/health/service/" + service + "?passing")
-                .isEmpty());
-        finders.put("Prometheus", service -> !http.get("/sd/prometheus?passing=true&service=" + service)
-                .isEmpty());
-        finders.put("Eureka", service -> http.get("/eureka/apps/" + service)
-                .path("application")
-                .path("instance")
-                .findValuesAsText("status")
-                .contains("UP"));
+        finders.put(
+                "Consul",
+                service ->
+                        !http.get("/v1/health/service/" + service + "?passing").isEmpty());
+        finders.put(
+                "Prometheus",
+                service -> !http.get("/sd/prometheus?passing=true&service=" + service)
+                        .isEmpty());
+        finders.put(
+                "Eureka",
+                service -> http.get("/eureka/apps/" + service)
+                        .path("application")
+                        .path("instance")
+                        .findValuesAsText("status")
+                        .contains("UP"));
         finders.put("xDS", service -> xdsEndpoints(service) > 0);
         finders.put("DNS", service -> dnsAddresses(service) > 0);
         return finders;

@@ -350,9 +350,11 @@ class ZooKeeperServicesTest {
     }
 
     private static void awaitSkipped(int count) {
-        TestCluster.await(count + " skipped instances", () -> get("/metrics")
-                .lines()
-                .anyMatch(line -> line.matches("store_zookeeper_skipped_instances " + count + "(\\.0)?")));
+        TestCluster.await(
+                count + " skipped instances",
+                () -> get("/metrics")
+                        .lines()
+                        .anyMatch(line -> line.matches("store_zookeeper_skipped_instances " + count + "(\\.0)?")));
     }
 
     private static List<String> addresses(String service) throws IOException {

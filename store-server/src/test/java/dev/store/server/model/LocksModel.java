@@ -54,12 +54,11 @@ final class LocksModel implements Model {
         PERMIT;
 
         LockSpec of(String name) {
-            LockSpec spec =
-                    switch (this) {
-                        case ALONE -> LockSpec.exclusive(name);
-                        case TOGETHER -> LockSpec.shared(name);
-                        case PERMIT -> LockSpec.permit(name, PERMITS);
-                    };
+            LockSpec spec = switch (this) {
+                case ALONE -> LockSpec.exclusive(name);
+                case TOGETHER -> LockSpec.shared(name);
+                case PERMIT -> LockSpec.permit(name, PERMITS);
+            };
             // Longer than the test waits for leftovers, so that lease expiry cannot hide one.
             return spec.ttl(Duration.ofMinutes(2));
         }
@@ -130,16 +129,14 @@ final class LocksModel implements Model {
     private void use(LockClient mine, String name, String owner, Held held, Random random) {
         Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
         LockSpec spec = kind.of(name).atMost(Duration.ofMillis(random.nextInt(200)));
-        HeldLock lock =
-                switch (random.nextInt(5)) {
-                    case 0 ->
-                        got(Model.maybeCancel(mine.tryLock(spec), random), held)
-                                .flatMap(found -> found)
-                                .orElse(null);
-                    case 1 -> lockTwice(mine, spec.owner(owner), held, random);
-                    default ->
-                        got(Model.maybeCancel(mine.lock(spec), random), held).orElse(null);
-                };
+        HeldLock lock = switch (random.nextInt(5)) {
+            case 0 ->
+                got(Model.maybeCancel(mine.tryLock(spec), random), held)
+                        .flatMap(found -> found)
+                        .orElse(null);
+            case 1 -> lockTwice(mine, spec.owner(owner), held, random);
+            default -> got(Model.maybeCancel(mine.lock(spec), random), held).orElse(null);
+        };
         if (lock == null) {
             return;
         }

@@ -58,10 +58,12 @@ final class ModelEnvironment implements AutoCloseable {
 
     /** On a busy machine, the first lease may expire before it is renewed. */
     private static void keep(StoreClient client) {
-        TestCluster.await("a lock", () -> client.locks()
-                .lock(LockSpec.shared("kept"))
-                .handle((lock, failure) -> failure == null)
-                .join());
+        TestCluster.await(
+                "a lock",
+                () -> client.locks()
+                        .lock(LockSpec.shared("kept"))
+                        .handle((lock, failure) -> failure == null)
+                        .join());
     }
 
     /** A new directory, which is deleted with this environment. */

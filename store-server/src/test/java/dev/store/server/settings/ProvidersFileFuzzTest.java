@@ -32,8 +32,9 @@ class ProvidersFileFuzzTest {
                         SPIFFE + rules),
                 text -> {
                     try {
-                        ProvidersFile.parse(text).forEach(provider -> assertThat(provider.rules())
-                                .noneMatch(rule -> rule.conditions().isEmpty()));
+                        ProvidersFile.parse(text)
+                                .forEach(provider -> assertThat(provider.rules())
+                                        .noneMatch(rule -> rule.conditions().isEmpty()));
                     } catch (YamlFields.Invalid e) {
                         assertThat(e.expected()).isNotBlank();
                     }

@@ -101,9 +101,11 @@ public final class TestCa {
             BigInteger serial = certificate.getCertificate().getSerialNumber();
             list.addCRLEntry(serial, Date.from(Instant.now()), 0);
         }
-        replace(directory.resolve(file), built(() -> list.build(new JcaContentSignerBuilder("SHA256withECDSA")
-                        .build(ca.getKeyPair().getPrivate()))
-                .getEncoded()));
+        replace(
+                directory.resolve(file),
+                built(() -> list.build(new JcaContentSignerBuilder("SHA256withECDSA")
+                                .build(ca.getKeyPair().getPrivate()))
+                        .getEncoded()));
     }
 
     /** Settings of nodes n1 to n3 that all have the certificate {@code FILE}. */

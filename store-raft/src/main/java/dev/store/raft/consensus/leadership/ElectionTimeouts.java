@@ -11,7 +11,7 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * Sets the first election timeout of a starting member, and how long it then waits for votes.
  *
- * <p>There is no leader when all members start together, so the first election may begin early. But Ratis 3.3.0 also
+ * <p>There is no leader when all members start together, so the first election may begin early. But Ratis 3.3.1 also
  * uses the first election timeout as the timeout for the votes. The first RPCs between newly started processes take
  * longer than that. A candidate that abandons them and retries in a new term prevents itself and the others from being
  * elected.

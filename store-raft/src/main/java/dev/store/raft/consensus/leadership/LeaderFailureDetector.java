@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that the leader's process has exited, and starts an election before the election timeout expires.
  *
- * <p>An election timeout must be long enough for a leader that pauses or loses packets. In addition, Ratis 3.3.0 waits
+ * <p>An election timeout must be long enough for a leader that pauses or loses packets. In addition, Ratis 3.3.1 waits
  * for a second timeout if it heard from the leader during the first (FollowerState.runImpl). But when a process has
  * exited, its machine reports that by refusing connections to the leader's port. Three conditions must hold: a
  * heartbeat is overdue, that port refuses connections, and a majority has also lost contact with the leader. The member

@@ -221,7 +221,7 @@ public final class Membership {
      * Writes the addresses that members have announced into the configuration, if they differ, and the founding id if a
      * member lacks it, as after an upgrade. Called periodically on the leader.
      *
-     * <p>Ratis 3.3.0 treats a configuration with the same ids and priorities as unchanged
+     * <p>Ratis 3.3.1 treats a configuration with the same ids and priorities as unchanged
      * (RaftConfigurationImpl.hasNoChange). So all priorities are changed together, which favors no member, and are then
      * changed back.
      */

@@ -27,7 +27,7 @@ public final class OwnMembership {
     }
 
     /**
-     * Gives a learner its role back. Ratis 3.3.0 starts a node that was restarted while it was being added as a
+     * Gives a learner its role back. Ratis 3.3.1 starts a node that was restarted while it was being added as a
      * follower (RaftServerImpl.start), and never makes it a listener again. It would start an election, and the leader
      * would shut it down.
      */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * member stops responding. The replacement of a member that lost its disk is also aborted in favor of any other change;
  * {@link MemberReplacer} starts it again.
  *
- * <p>Ratis 3.3.0 may give up on a new member that has not responded for three election timeouts
+ * <p>Ratis 3.3.1 may give up on a new member that has not responded for three election timeouts
  * (LeaderStateImpl.checkProgress). On a busy machine a process needs longer for its first response, so the change is
  * retried if the node is alive.
  */
@@ -198,7 +198,7 @@ final class Reconfiguration {
     }
 
     /**
-     * Appends no-op entries while a change is in progress. Ratis 3.3.0 counts a new member as caught up only after it
+     * Appends no-op entries while a change is in progress. Ratis 3.3.1 counts a new member as caught up only after it
      * was offered a snapshot, and checks whether a snapshot is due only while the member lacks an entry. So a member
      * that received all entries in an earlier attempt is not counted until the next write, and all other changes are
      * refused meanwhile.

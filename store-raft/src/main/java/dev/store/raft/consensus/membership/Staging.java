@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The phase of a membership change in which the leader sends its state to a new member. The configuration is not changed
  * until the new member has caught up, so this phase can be aborted at any time.
  *
- * <p>Ratis 3.3.0 refuses all other membership changes and leadership transfers during this phase, and offers no call to
+ * <p>Ratis 3.3.1 refuses all other membership changes and leadership transfers during this phase, and offers no call to
  * abort it. It checks its own timeout only when the new member acknowledges an entry or the leader is idle ({@code
  * LeaderStateImpl.EventProcessor}), so a leader with steady writes waits forever for a node that has died.
  */

@@ -38,12 +38,11 @@ public final class ReadYourWrites {
         if (result.hasFailure() || leads.getAsBoolean()) {
             return CompletableFuture.completedFuture(result);
         }
-        CompletableFuture<Void> shown =
-                switch (command.getKindCase()) {
-                    // These commands may not create a revision to wait for.
-                    case GRANT_LEASE, REVOKE_LEASE, IMPORT_BATCH -> fresh.apply(TIMEOUT);
-                    default -> applied.awaitWrite(result.getRevision(), TIMEOUT);
-                };
+        CompletableFuture<Void> shown = switch (command.getKindCase()) {
+            // These commands may not create a revision to wait for.
+            case GRANT_LEASE, REVOKE_LEASE, IMPORT_BATCH -> fresh.apply(TIMEOUT);
+            default -> applied.awaitWrite(result.getRevision(), TIMEOUT);
+        };
         return shown.handle((done, late) -> result);
     }
 }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the leftovers of interrupted incoming snapshot transfers. Ratis 3.3.0 creates a directory for each transfer,
+ * Deletes the leftovers of interrupted incoming snapshot transfers. Ratis 3.3.1 creates a directory for each transfer,
  * and abandons it when the transfer fails. A follower on an unreliable network would fill its disk with partial
  * snapshots.
  */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the InstallSnapshot requests for a follower, each with one chunk of a file. It is like Ratis'
  * {@code InstallSnapshotRequests}, but the chunks reuse {@link ChunkBuffers}.
  *
- * <p>Ratis 3.3.0 retains each request for 16 s after sending it, even after its reply
+ * <p>Ratis 3.3.1 retains each request for 16 s after sending it, even after its reply
  * ({@code StreamObserverWithTimeout.onNext} schedules a task that refers to it and is never canceled). With one buffer
  * per chunk, the leader's heap filled as fast as the network sent them. A buffer can be reused once its chunk has a
  * reply, and Ratis asks for the next request only when at most {@link #MAX_IN_FLIGHT} are in flight. If a chunk is

@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 
 /**
- * Asks Ratis to take a snapshot, with a timeout that works. In Ratis 3.3.0 (SnapshotManagementRequestHandler), a
+ * Asks Ratis to take a snapshot, with a timeout that works. In Ratis 3.3.1 (SnapshotManagementRequestHandler), a
  * request's timeout is not canceled when the snapshot is done, and later fails whichever request is then in flight. So
  * Ratis gets a very long timeout, and a request that fails by an earlier request's timeout is retried.
  */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back a follower's acknowledgement of log entries until they are synced to its disk. The leader commits an entry
- * once a majority has acknowledged it, so an early acknowledgement can lose a committed write. Ratis 3.3.0 acknowledges
+ * once a majority has acknowledged it, so an early acknowledgement can lose a committed write. Ratis 3.3.1 acknowledges
  * early in three cases:
  *
  * <ol>
@@ -129,7 +129,7 @@ public final class DurableAppends {
 
     /**
      * Acknowledges entries without handing them to Ratis, which checks the leader and the log as for a heartbeat. Given
-     * the entries, Ratis 3.3.0 would keep the rest of its log but discard the membership changes in it
+     * the entries, Ratis 3.3.1 would keep the rest of its log but discard the membership changes in it
      * ({@code ServerState.updateConfiguration}), and this member would use an outdated configuration until its next
      * start.
      */

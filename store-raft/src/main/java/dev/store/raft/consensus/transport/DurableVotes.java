@@ -9,7 +9,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Holds back a granted vote until it is durable. Ratis 3.3.0 syncs the file that stores the vote, but not the rename of
+ * Holds back a granted vote until it is durable. Ratis 3.3.1 syncs the file that stores the vote, but not the rename of
  * that file. After a power loss the member could come back with the previous file, and vote twice in the same term.
  *
  * <p>A member's vote for itself matters once it is the leader. {@code SnapshotAppender} syncs that vote.

@@ -58,7 +58,7 @@ public final class FoundingStamps implements ClientInterceptor {
         this.mayCampaign = mayCampaign;
     }
 
-    /** Intercepts the channels of a server that has not started yet. Ratis 3.3.0 has no setting for that. */
+    /** Intercepts the channels of a server that has not started yet. Ratis 3.3.1 has no setting for that. */
     @SuppressWarnings("unchecked")
     public void install(RaftServerRpc rpc) {
         PeerProxyMap<?> proxies = ((RaftServerRpcWithProxy<?, ?>) rpc).getProxies();

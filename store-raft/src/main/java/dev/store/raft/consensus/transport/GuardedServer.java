@@ -94,7 +94,7 @@ public final class GuardedServer implements InvocationHandler {
     }
 
     /**
-     * Refuses entries while the log writer is stalled. Ratis 3.3.0 waits for room in the writer's queue with the log's
+     * Refuses entries while the log writer is stalled. Ratis 3.3.1 waits for room in the writer's queue with the log's
      * lock held, which would block every status request, and with it an event loop. The delay paces the leader's retries.
      */
     private static CompletableFuture<AppendEntriesReplyProto> refuseLater() {

@@ -79,7 +79,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
 
     /**
      * Makes all gRPC channels that Ratis creates from now on run their callbacks on an {@link ResponseExecutor}, and use
-     * {@link SnapshotReplyOrder}. Ratis 3.3.0 has no setting for either. The registry belongs to Ratis' relocated gRPC,
+     * {@link SnapshotReplyOrder}. Ratis 3.3.1 has no setting for either. The registry belongs to Ratis' relocated gRPC,
      * which nothing else in the process uses.
      */
     public static void handleResponsesInline() {

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Ratis' connections pointed at the members' current addresses. Ratis 3.3.0 keeps the first address that it
+ * Keeps Ratis' connections pointed at the members' current addresses. Ratis 3.3.1 keeps the first address that it
  * learned for a member for the life of the process ({@code PeerProxyMap.addRaftPeers}), regardless of later
  * configurations, and has no API to change it. So this class removes the entry from Ratis' map, as {@code resetProxy}
  * does, and recreates it.

@@ -8,7 +8,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Prevents a deadlock of Ratis 3.3.0 in a learner that becomes a voter. Ratis holds the server's lock while it waits for the
+ * Prevents a deadlock of Ratis 3.3.1 in a learner that becomes a voter. Ratis holds the server's lock while it waits for the
  * learner's election timer thread to exit ({@code ServerState.updateConfiguration}), and that thread takes the same lock each
  * time it wakes. The member would stop replicating, voting and taking snapshots, and still report itself as ready.
  *

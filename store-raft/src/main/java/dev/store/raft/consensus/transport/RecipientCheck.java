@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refuses Raft requests that are addressed to another member. An address may have passed to a node with another data
  * directory. An old disk that is started in place of its successor must neither vote nor acknowledge entries for that
- * successor. Ratis 3.3.0 checks only the group id.
+ * successor. Ratis 3.3.1 checks only the group id.
  *
  * <p>It also refuses the requests of another history, and refuses to vote while this member has an empty data directory
  * and so cannot know what it has lost.
@@ -172,7 +172,7 @@ public final class RecipientCheck implements ServerInterceptor {
             return "member " + self + " has lost committed entries that the candidate lacks too";
         }
         // Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members
-        // that still have theirs. Ratis 3.3.0 would count this vote while the candidate knows no commit index, as after
+        // that still have theirs. Ratis 3.3.1 would count this vote while the candidate knows no commit index, as after
         // each start (LeaderElection.waitForResults). The exception is the log of a cluster that is still forming.
         return message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0

@@ -8,7 +8,7 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.FastThreadLocalThrea
  * Runs the callback for a peer's response on the event loop that read it. Each callback does little, and waking another
  * thread would cost more.
  *
- * <p>A callback that is submitted from any other thread runs in a pool. In Ratis 3.3.0, a log appender (the leader's
+ * <p>A callback that is submitted from any other thread runs in a pool. In Ratis 3.3.1, a log appender (the leader's
  * replication loop for one follower) does not expect a failure callback from within its own call, which happens when a
  * peer is known to be down ({@code GrpcLogAppender.resetClient} does not find the stream that is still being created).
  * It would wait for that stream forever.

@@ -6,7 +6,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Keeps a part (chunk) of a snapshot that arrives late from undoing membership changes.
  *
- * <p>Each part carries the sender's configuration. Ratis 3.3.0 applies it and discards all later configurations, even
+ * <p>Each part carries the sender's configuration. Ratis 3.3.1 applies it and discards all later configurations, even
  * if it rejects the part itself ({@code SnapshotInstallationHandler.installSnapshotImpl}). A part from a deposed
  * leader, or from a transfer that the follower no longer needs, would leave the follower with an old list of members.
  */

@@ -137,8 +137,9 @@ class ReadIndexTest {
         calls.stream().filter(call -> THREE.voters().contains(call.voter())).forEach(Call::confirms);
         assertThat(read).isNotDone();
 
-        Cluster.await("a call to a new voter", () -> calls.stream()
-                .anyMatch(call -> !THREE.voters().contains(call.voter())));
+        Cluster.await(
+                "a call to a new voter",
+                () -> calls.stream().anyMatch(call -> !THREE.voters().contains(call.voter())));
         calls.stream().filter(call -> !THREE.voters().contains(call.voter())).forEach(Call::confirms);
         Cluster.await("the index", () -> {
             calls.forEach(Call::confirms);

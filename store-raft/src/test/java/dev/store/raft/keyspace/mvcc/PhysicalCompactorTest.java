@@ -132,8 +132,9 @@ class PhysicalCompactorTest {
             assertThatThrownBy(asked::join)
                     .isInstanceOf(CompletionException.class)
                     .cause()
-                    .isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.code())
-                            .isEqualTo(ErrorCode.NOT_READY))
+                    .isInstanceOfSatisfying(
+                            StoreException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.NOT_READY))
                     .hasMessageContaining("not removed yet");
         }
     }

@@ -224,12 +224,11 @@ class LockGuardsTest {
     private static List<Long> served(List<QueuePosition> places) {
         List<QueuePosition> served = new ArrayList<>();
         for (QueuePosition place : places) {
-            boolean room =
-                    switch (place.queue.kind()) {
-                        case SEMAPHORE -> served.size() < place.queue.permits();
-                        case EXCLUSIVE -> served.isEmpty();
-                        case SHARED -> served.stream().allMatch(before -> before.queue.equals(LockQueue.SHARED));
-                    };
+            boolean room = switch (place.queue.kind()) {
+                case SEMAPHORE -> served.size() < place.queue.permits();
+                case EXCLUSIVE -> served.isEmpty();
+                case SHARED -> served.stream().allMatch(before -> before.queue.equals(LockQueue.SHARED));
+            };
             if (!room) {
                 break;
             }

@@ -32,18 +32,23 @@ final class StatusRoutes {
     void add(ConsulRoutes routes) {
         routes.get("status/leader", request -> members(request).thenApply(StatusRoutes::leader))
                 .as(WorkClass.ADMINISTRATION)
-                .get("status/peers", request -> members(request)
-                        .thenApply(members -> ConsulResponse.json(ConsulJson.array(members.stream()
-                                .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
-                                .map(Member::getRaftEndpoint)
-                                .toList()))))
+                .get(
+                        "status/peers",
+                        request -> members(request)
+                                .thenApply(members -> ConsulResponse.json(ConsulJson.array(members.stream()
+                                        .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
+                                        .map(Member::getRaftEndpoint)
+                                        .toList()))))
                 .as(WorkClass.ADMINISTRATION)
                 .getPublic("agent/self", StatusRoutes::self)
                 .get("agent/members", request -> members(request).thenApply(members -> list(request, members)))
-                .getPublic("catalog/datacenters", request -> ConsulResponse.json(ConsulJson.array(Stream.concat(
-                                        Stream.of(request.datacenter()), request.backend().linkedRegions().stream())
-                                .toList()))
-                        .completed())
+                .getPublic(
+                        "catalog/datacenters",
+                        request -> ConsulResponse.json(ConsulJson.array(Stream.concat(
+                                                Stream.of(request.datacenter()),
+                                                request.backend().linkedRegions().stream())
+                                        .toList()))
+                                .completed())
                 .get("operator/raft/configuration", StatusRoutes::raftConfiguration)
                 .put("event/fire/", request -> {
                     throw new ConsulException(501, "Store does not offer events: write a key and watch it instead");
@@ -59,9 +64,11 @@ final class StatusRoutes {
             }
             var unused = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
         };
-        return BlockingQueries.executeLocally(request, never, (read, known) -> ConsulResponse.json(ConsulJson.array())
-                .withIndex(1)
-                .completed());
+        return BlockingQueries.executeLocally(
+                request,
+                never,
+                (read, known) ->
+                        ConsulResponse.json(ConsulJson.array()).withIndex(1).completed());
     }
 
     private static CompletableFuture<ConsulResponse> raftConfiguration(ConsulRequest request) {
@@ -139,8 +146,10 @@ final class StatusRoutes {
         // The route is public, so a caller without a valid credential gets the response without the Raft state.
         return request.backend().permissions(request).handle((permissions, failure) -> {
             if (failure == null && LocalLockState.maySeeCluster(permissions)) {
-                request.lockState().stats().forEach((section, values) -> stats.withObjectProperty(section)
-                        .setAll(ConsulJson.object(new TreeMap<>(values))));
+                request.lockState()
+                        .stats()
+                        .forEach((section, values) ->
+                                stats.withObjectProperty(section).setAll(ConsulJson.object(new TreeMap<>(values))));
             }
             return ConsulResponse.json(json);
         });

@@ -105,10 +105,11 @@ final class EtcdCluster implements BindableService {
         if (!member.learner()) {
             throw EtcdErrors.memberNotLearner();
         }
-        return changes.change(promotion(caller, member.name())).thenApply(done -> MemberPromoteResponse.newBuilder()
-                .setHeader(headers.withoutRevision())
-                .addAllMembers(members(urls))
-                .build());
+        return changes.change(promotion(caller, member.name()))
+                .thenApply(done -> MemberPromoteResponse.newBuilder()
+                        .setHeader(headers.withoutRevision())
+                        .addAllMembers(members(urls))
+                        .build());
     }
 
     private CompletableFuture<MemberRemoveResponse> memberRemove(Caller caller, MemberRemoveRequest request) {

@@ -165,19 +165,23 @@ final class EtcdMaintenance implements BindableService {
     }
 
     private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {
-        return reads.large(LOCAL, view -> HashResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
-                .setHash(hash(view, 0))
-                .build());
+        return reads.large(
+                LOCAL,
+                view -> HashResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .setHash(hash(view, 0))
+                        .build());
     }
 
     private CompletableFuture<HashKVResponse> hashKV(Caller caller, HashKVRequest request) {
-        return reads.large(LOCAL, view -> HashKVResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
-                .setHash(hash(view, Math.max(0, request.getRevision())))
-                .setHashRevision(request.getRevision() > 0 ? request.getRevision() : view.revision())
-                .setCompactRevision(view.compactRevision() == 0 ? NEVER_COMPACTED : view.compactRevision())
-                .build());
+        return reads.large(
+                LOCAL,
+                view -> HashKVResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .setHash(hash(view, Math.max(0, request.getRevision())))
+                        .setHashRevision(request.getRevision() > 0 ? request.getRevision() : view.revision())
+                        .setCompactRevision(view.compactRevision() == 0 ? NEVER_COMPACTED : view.compactRevision())
+                        .build());
     }
 
     /** Folds Store's 64-bit hash into etcd's 32 bits. */

@@ -170,8 +170,9 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
             String name = entry.getKey();
             List<ObjectNode> present = Applications.documents(
                     entry.getValue(), instance -> all || updated.contains(new Key(name, instance.id())));
-            List<ObjectNode> gone = Lists.transform(deleted.getOrDefault(name, List.of()), change -> change.instance()
-                    .json(EurekaInstance.DELETED));
+            List<ObjectNode> gone = Lists.transform(
+                    deleted.getOrDefault(name, List.of()),
+                    change -> change.instance().json(EurekaInstance.DELETED));
             return Applications.application(name, new ConcatenatedList<>(List.of(present, gone)));
         });
         return Applications.list(documents, Applications.hash(statuses), deltaVersion);

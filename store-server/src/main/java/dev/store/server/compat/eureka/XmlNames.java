@@ -30,8 +30,9 @@ final class XmlNames {
 
     private static String codes(String characters) {
         StringBuilder codes = new StringBuilder();
-        characters.chars().forEach(each -> codes.append("_.")
-                .append(HexFormat.of().toHexDigits((char) each)));
+        characters
+                .chars()
+                .forEach(each -> codes.append("_.").append(HexFormat.of().toHexDigits((char) each)));
         return codes.toString();
     }
 

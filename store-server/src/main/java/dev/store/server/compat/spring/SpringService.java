@@ -83,12 +83,14 @@ final class SpringService implements NonStreamingService {
         LongConsumer admission = admission(context);
         return groups(reader, request)
                 .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
-                .thenCompose(responses -> LargeHttpResponses.gather(context, () -> new SpringEntrySnapshot(
-                                reader,
-                                bytes -> LargeHttpResponses.need(context, bytes),
-                                new ResponseBudget(ResponseBudget.availableBytes(), admission),
-                                context.blockingTaskExecutor())
-                        .compute(responses::compute)))
+                .thenCompose(responses -> LargeHttpResponses.gather(
+                        context,
+                        () -> new SpringEntrySnapshot(
+                                        reader,
+                                        bytes -> LargeHttpResponses.need(context, bytes),
+                                        new ResponseBudget(ResponseBudget.availableBytes(), admission),
+                                        context.blockingTaskExecutor())
+                                .compute(responses::compute)))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
                         .thenApply(done -> LargeHttpResponses.send(context, response.type(), response.body())
                                 // The response may hold secrets.

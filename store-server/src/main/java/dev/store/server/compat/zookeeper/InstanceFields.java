@@ -49,12 +49,11 @@ final class InstanceFields {
 
     /** Adds a port that is named after its protocol in Dubbo. Triple is compatible with gRPC, so proxies use HTTP/2 for it. */
     static void addDubboPort(Instance.Builder instance, String name, int number, boolean tls) {
-        String protocol =
-                switch (name) {
-                    case "tri", "grpc" -> tls ? "grpcs" : "grpc";
-                    case "rest", "http" -> tls ? "https" : "http";
-                    default -> name;
-                };
+        String protocol = switch (name) {
+            case "tri", "grpc" -> tls ? "grpcs" : "grpc";
+            case "rest", "http" -> tls ? "https" : "http";
+            default -> name;
+        };
         addPort(instance, name, number, protocol);
     }
 

@@ -77,13 +77,12 @@ final class RequestDecoder {
     private static ZnodeOp.Builder create(ZnodeOp.Builder op, JuteReader in, OpCode code) {
         int flags = in.readInt();
         long ttlMs = code == OpCode.CREATE_TTL ? in.readLong() : -1;
-        ZnodeType mode =
-                switch (flags) {
-                    case 1, 3 -> ZnodeType.ZNODE_TYPE_EPHEMERAL;
-                    case 4 -> ZnodeType.ZNODE_TYPE_CONTAINER;
-                    case 5, 6 -> ZnodeType.ZNODE_TYPE_TTL;
-                    default -> ZnodeType.ZNODE_TYPE_PERSISTENT;
-                };
+        ZnodeType mode = switch (flags) {
+            case 1, 3 -> ZnodeType.ZNODE_TYPE_EPHEMERAL;
+            case 4 -> ZnodeType.ZNODE_TYPE_CONTAINER;
+            case 5, 6 -> ZnodeType.ZNODE_TYPE_TTL;
+            default -> ZnodeType.ZNODE_TYPE_PERSISTENT;
+        };
         boolean validTtl = mode == ZnodeType.ZNODE_TYPE_TTL ? ttlMs > 0 && ttlMs <= MAX_TTL_MS : ttlMs < 0;
         if (flags < 0 || flags > 6 || !validTtl) {
             op.setError(ZnodeError.BAD_ARGUMENTS.code());

@@ -49,10 +49,12 @@ final class ZnodeReaper implements Runnable {
             return CompletableFuture.completedFuture(null);
         }
         ZnodeWrites.Builder writes = ZnodeWrites.newBuilder();
-        paths.stream().limit(BATCH).forEach(path -> writes.addTxnsBuilder()
-                .addOpsBuilder()
-                .setType(ZnodeOp.Type.TYPE_EXPIRE)
-                .setZnode(path));
+        paths.stream()
+                .limit(BATCH)
+                .forEach(path -> writes.addTxnsBuilder()
+                        .addOpsBuilder()
+                        .setType(ZnodeOp.Type.TYPE_EXPIRE)
+                        .setZnode(path));
         return store.commit(JOB, ZnodeCommand.newBuilder().setWrites(writes))
                 .thenCompose(result -> delete(paths.subList(result.getTxnsCount(), paths.size())));
     }

@@ -66,9 +66,11 @@ final class ZooKeeperPort implements AutoCloseable {
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         ConnectionMemory.Account memory = shared.memory()
-                .open(() -> channel.eventLoop().execute(() -> channel.pipeline()
-                        .fireExceptionCaught(new StoreException(
-                                ErrorCode.OVERLOADED, "the memory for connections is full, and this one held most"))));
+                .open(() -> channel.eventLoop()
+                        .execute(() -> channel.pipeline()
+                                .fireExceptionCaught(new StoreException(
+                                        ErrorCode.OVERLOADED,
+                                        "the memory for connections is full, and this one held most"))));
         NodeTls tls = shared.context().members().tls();
         if (tls != null) {
             channel.pipeline().addLast(new TlsSwitch(tls));

@@ -72,13 +72,15 @@ final class ResolveJson extends AbstractIterator<HttpData> {
         var resolve = DiscoveryGrpc.getResolveMethod();
         var encoded = resolve.toBuilder(resolve.getRequestMarshaller(), new PassThroughMarshaller())
                 .build();
-        return LargeHttpResponses.gather(context, () -> AdapterCalls.call(channel.newCall(encoded, options), request)
-                .thenCompose(response -> {
-                    ByteString bytes = read(context, response);
-                    return CompletableFuture.supplyAsync(
-                            () -> ListBody.of(new ResolveJson(bytes)).send(context, MediaType.JSON),
-                            ProtoJson.executorFor(context, bytes.size()));
-                }));
+        return LargeHttpResponses.gather(
+                context,
+                () -> AdapterCalls.call(channel.newCall(encoded, options), request)
+                        .thenCompose(response -> {
+                            ByteString bytes = read(context, response);
+                            return CompletableFuture.supplyAsync(
+                                    () -> ListBody.of(new ResolveJson(bytes)).send(context, MediaType.JSON),
+                                    ProtoJson.executorFor(context, bytes.size()));
+                        }));
     }
 
     private static ByteString read(ServiceRequestContext context, InputStream response) {

@@ -120,20 +120,16 @@ public final class AccountValidation {
     }
 
     private static void names(KeySelector names) {
-        int longest =
-                switch (names.getKindCase()) {
-                    case KEY -> names.getKey().size();
-                    case PREFIX -> names.getPrefix().size();
-                    case SPAN ->
-                        Math.max(
-                                names.getSpan().getStart().size(),
-                                names.getSpan().getEnd().size());
-                    case KIND_NOT_SET ->
-                        throw invalid(
-                                "grant.names",
-                                "empty",
-                                "a name, a prefix or a span; omit the field to match all names");
-                };
+        int longest = switch (names.getKindCase()) {
+            case KEY -> names.getKey().size();
+            case PREFIX -> names.getPrefix().size();
+            case SPAN ->
+                Math.max(
+                        names.getSpan().getStart().size(),
+                        names.getSpan().getEnd().size());
+            case KIND_NOT_SET ->
+                throw invalid("grant.names", "empty", "a name, a prefix or a span; omit the field to match all names");
+        };
         if (longest > Limits.KEY_BYTES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE,

@@ -98,16 +98,17 @@ public final class Logins {
         }
         throttle.begin(user, address);
         ContextPropagator propagator = new ContextPropagator();
-        return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> accounts.passwords()
-                .verify(user, password, stored)
-                .thenCompose(propagator.wrap(right -> {
-                    if (!right) {
-                        throttle.wrong(user, address);
-                        throw wrongCredentials();
-                    }
-                    throttle.recordSuccess(user, address);
-                    return CompletableFuture.completedFuture(stored);
-                })));
+        return accounts.read(view -> passwordHash(view, user))
+                .thenCompose(stored -> accounts.passwords()
+                        .verify(user, password, stored)
+                        .thenCompose(propagator.wrap(right -> {
+                            if (!right) {
+                                throttle.wrong(user, address);
+                                throw wrongCredentials();
+                            }
+                            throttle.recordSuccess(user, address);
+                            return CompletableFuture.completedFuture(stored);
+                        })));
     }
 
     /** Revokes the login that the caller authenticated with. Does nothing for other kinds of credential. */

@@ -282,13 +282,12 @@ public final class ConnectionTable {
 
     private void admit(Entry entry, WorkClass work, Protocol protocol) {
         endReservations();
-        int limit =
-                switch (work) {
-                    case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
-                    case HEARTBEAT -> capacity() + reserve / 2;
-                    case REGISTRATION, CHANGE -> capacity() + reserve / 4;
-                    case SUBSCRIPTION -> capacity();
-                };
+        int limit = switch (work) {
+            case MEMBER, ADMINISTRATION -> Integer.MAX_VALUE;
+            case HEARTBEAT -> capacity() + reserve / 2;
+            case REGISTRATION, CHANGE -> capacity() + reserve / 4;
+            case SUBSCRIPTION -> capacity();
+        };
         if (holdingRoom() < limit) {
             entry.protocol = protocol;
             move(entry, State.ACTIVE);

@@ -29,8 +29,9 @@ public final class CanaryRule {
     /** Whether an instance gets the canary version. */
     public boolean selects(CanaryCandidate instance) {
         return (instances.isEmpty() || instances.contains(instance.id()))
-                && labels.entrySet().stream().allMatch(wanted -> wanted.getValue()
-                        .equals(instance.labels().get(wanted.getKey())))
+                && labels.entrySet().stream()
+                        .allMatch(wanted ->
+                                wanted.getValue().equals(instance.labels().get(wanted.getKey())))
                 && (ranges.isEmpty() || inRange(instance.address()))
                 && (percent == 0 || withinPercent(instance.id()));
     }

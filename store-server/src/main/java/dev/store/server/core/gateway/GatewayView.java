@@ -63,11 +63,12 @@ public final class GatewayView extends ConfigGroupView<GatewayVersion, Navigable
      */
     public Set<String> claimHeaders(String namespace, Predicate<String> isTarget) {
         Set<String> headers = new HashSet<>();
-        byNamespace().forEach((own, gateways) -> gateways.values().stream()
-                .flatMap(StoredGateway::specs)
-                .filter(spec -> !EffectiveRoute.claimHeaders(spec).isEmpty()
-                        && targets(spec, own, namespace).anyMatch(isTarget))
-                .forEach(spec -> headers.addAll(EffectiveRoute.claimHeaders(spec))));
+        byNamespace()
+                .forEach((own, gateways) -> gateways.values().stream()
+                        .flatMap(StoredGateway::specs)
+                        .filter(spec -> !EffectiveRoute.claimHeaders(spec).isEmpty()
+                                && targets(spec, own, namespace).anyMatch(isTarget))
+                        .forEach(spec -> headers.addAll(EffectiveRoute.claimHeaders(spec))));
         return headers;
     }
 

@@ -70,10 +70,11 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
     }
 
     private CompletableFuture<StandingResponse> standing() {
-        return calls.currentTerm().thenApply(standing -> StandingResponse.newBuilder()
-                .setMember(standing.member())
-                .setTerm(standing.term())
-                .build());
+        return calls.currentTerm()
+                .thenApply(standing -> StandingResponse.newBuilder()
+                        .setMember(standing.member())
+                        .setTerm(standing.term())
+                        .build());
     }
 
     /** Serves a request from a {@link ForwardingService} as its unary method would. */
@@ -92,16 +93,19 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void following(FollowingRequest request, StreamObserver<FollowingResponse> call) {
-        UnaryResponses.respond(call, () -> calls.followerStatus().thenApply(following -> FollowingResponse.newBuilder()
-                .setMember(following.member())
-                .setTerm(following.term())
-                .setLeader(following.leader())
-                .setSilentMs(following.sinceHeartbeatMs())
-                .setLastTerm(following.lastTerm())
-                .setLastIndex(following.lastIndex())
-                .addAllMayStartEmpty(following.mayStartEmpty())
-                .setFoundingId(following.founding().toString())
-                .build()));
+        UnaryResponses.respond(
+                call,
+                () -> calls.followerStatus()
+                        .thenApply(following -> FollowingResponse.newBuilder()
+                                .setMember(following.member())
+                                .setTerm(following.term())
+                                .setLeader(following.leader())
+                                .setSilentMs(following.sinceHeartbeatMs())
+                                .setLastTerm(following.lastTerm())
+                                .setLastIndex(following.lastIndex())
+                                .addAllMayStartEmpty(following.mayStartEmpty())
+                                .setFoundingId(following.founding().toString())
+                                .build()));
     }
 
     @Override
@@ -124,25 +128,32 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void changeMembership(MembershipChange request, StreamObserver<ChangeMembershipResponse> call) {
-        UnaryResponses.respond(call, () -> calls.changeMembership(request)
-                .thenApply(done -> ChangeMembershipResponse.getDefaultInstance()));
+        UnaryResponses.respond(
+                call,
+                () -> calls.changeMembership(request).thenApply(done -> ChangeMembershipResponse.getDefaultInstance()));
     }
 
     @Override
     public void transferLeadership(TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> call) {
-        UnaryResponses.respond(call, () -> calls.transferLeadership(request.getAsker(), request.getName())
-                .thenApply(leader -> TransferLeadershipResponse.newBuilder()
-                        .setLeader(leader)
-                        .build()));
+        UnaryResponses.respond(
+                call,
+                () -> calls.transferLeadership(request.getAsker(), request.getName())
+                        .thenApply(leader -> TransferLeadershipResponse.newBuilder()
+                                .setLeader(leader)
+                                .build()));
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
         // Members of older versions expect the Raft peer id in the field where clients get the member name.
-        UnaryResponses.respond(call, () -> calls.status()
-                .thenCombine(calls.currentTerm(), (status, standing) -> completeStatus.apply(status).toBuilder()
-                        .setName(standing.member())
-                        .build()));
+        UnaryResponses.respond(
+                call,
+                () -> calls.status()
+                        .thenCombine(
+                                calls.currentTerm(),
+                                (status, standing) -> completeStatus.apply(status).toBuilder()
+                                        .setName(standing.member())
+                                        .build()));
     }
 
     @Override

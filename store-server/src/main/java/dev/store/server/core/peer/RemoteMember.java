@@ -272,11 +272,10 @@ final class RemoteMember implements MemberCalls {
     private StoreException error(Throwable failure, ErrorCode ifLost) {
         StoreException error = GrpcErrors.fromGrpc(failure);
         guard.noteFailure(error);
-        boolean lost =
-                switch (error.code()) {
-                    case CONNECTION_LOST, DEADLINE_EXCEEDED, CANCELED -> true;
-                    default -> false;
-                };
+        boolean lost = switch (error.code()) {
+            case CONNECTION_LOST, DEADLINE_EXCEEDED, CANCELED -> true;
+            default -> false;
+        };
         ErrorCode code = lost ? ifLost : error.code();
         String message = code == error.code() && code != ErrorCode.UNREACHABLE
                 ? String.valueOf(error.getMessage())

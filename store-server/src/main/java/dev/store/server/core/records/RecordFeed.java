@@ -85,9 +85,10 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
         this.views = List.copyOf(views);
         for (RecordView view : views) {
-            view.kinds().forEach(kind -> viewsByKind
-                    .computeIfAbsent(kind, same -> new ArrayList<>())
-                    .add(view));
+            view.kinds()
+                    .forEach(kind -> viewsByKind
+                            .computeIfAbsent(kind, same -> new ArrayList<>())
+                            .add(view));
         }
         this.memoryLimit = new RecordMemoryLimit(this.views);
         this.onFailure = onFailure;

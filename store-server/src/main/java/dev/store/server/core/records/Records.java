@@ -52,8 +52,9 @@ public final class Records {
      * read-your-writes to a client that stays on the same member.
      */
     public CompletableFuture<CommandResult> commitAndAwaitViews(Command command) {
-        return commit(command).thenCompose(result -> feed.await(result.getRevision(), VIEW_TIMEOUT)
-                .handle((shown, late) -> result));
+        return commit(command)
+                .thenCompose(
+                        result -> feed.await(result.getRevision(), VIEW_TIMEOUT).handle((shown, late) -> result));
     }
 
     /** The revision that the views have reached. */

@@ -75,8 +75,10 @@ public interface ServiceDirectory {
 
     /** The instances, without the records of nodes, that have a check of this name. */
     default List<ResolvedInstance> withCheck(String namespace, String check) {
-        return scan(namespace, instance -> instance.getChecksList().stream()
-                .anyMatch(one -> one.getName().equals(check)));
+        return scan(
+                namespace,
+                instance -> instance.getChecksList().stream()
+                        .anyMatch(one -> one.getName().equals(check)));
     }
 
     /** The lease that a report for a check renews: its own, or the instance's if it shares that TTL; 0 if there is none. */

@@ -191,8 +191,11 @@ public final class RegionView implements RecordView {
                 kind == RecordKind.EVACUATION ? "" : RecordKey.parts(key, 1).get(0);
         switch (kind) {
             case REGION_LINK ->
-                put(state.links, region, row, value -> RegionLinkRecord.parseFrom(value)
-                        .getLink());
+                put(
+                        state.links,
+                        region,
+                        row,
+                        value -> RegionLinkRecord.parseFrom(value).getLink());
             case REGION_IMPORT ->
                 put(state.imports, new ImportId(namespace, region), row, RegionImportRecord::parseFrom);
             case REGION_SYNC -> put(state.syncs, new SyncId(namespace, key), row, RegionSyncRecord::parseFrom);

@@ -216,10 +216,12 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         if (settings.clientCertificates() != ClientCertificates.NONE) {
             connection.attr(SERVED_BY).set(this);
         }
-        connection.pipeline().addFirst(new TlsDetector(contexts.grpc, this, step -> (Lane.of(connection) == Lane.CLIENT
-                        ? handshakes
-                        : memberHandshakes)
-                .execute(step)));
+        connection
+                .pipeline()
+                .addFirst(new TlsDetector(
+                        contexts.grpc,
+                        this,
+                        step -> (Lane.of(connection) == Lane.CLIENT ? handshakes : memberHandshakes).execute(step)));
     }
 
     /** Whether so many handshakes wait for a thread or for their clients that further ones should not begin. */

@@ -27,8 +27,9 @@ final class TracedHttp extends SimpleDecoratingHttpService {
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) throws Exception {
         String route = context.config().route().patternString();
-        Span span = tracing.begin(request.method() + " " + route, TraceHeaders.of(name -> request.headers()
-                .get(name)));
+        Span span = tracing.begin(
+                request.method() + " " + route,
+                TraceHeaders.of(name -> request.headers().get(name)));
         if (span == null) {
             return unwrap().serve(context, request);
         }

@@ -69,8 +69,9 @@ final class IndirectTargets {
     }
 
     private void forEachOther(BiConsumer<String, TrafficPolicy> action) {
-        policies.namespaces().forEach(space -> policies.policies(space)
-                .values()
-                .forEach(version -> action.accept(space, version.getPolicy())));
+        policies.namespaces()
+                .forEach(space -> policies.policies(space)
+                        .values()
+                        .forEach(version -> action.accept(space, version.getPolicy())));
     }
 }

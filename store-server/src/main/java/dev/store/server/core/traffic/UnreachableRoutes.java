@@ -90,8 +90,9 @@ final class UnreachableRoutes {
     private static boolean coversHosts(TrafficMatch wide, TrafficMatch narrow) {
         return wide.getHostsCount() == 0
                 || (narrow.getHostsCount() > 0
-                        && narrow.getHostsList().stream().allMatch(host -> wide.getHostsList().stream()
-                                .anyMatch(other -> coversHost(other, host))));
+                        && narrow.getHostsList().stream()
+                                .allMatch(host ->
+                                        wide.getHostsList().stream().anyMatch(other -> coversHost(other, host))));
     }
 
     private static boolean coversHost(String wide, String narrow) {
@@ -101,11 +102,13 @@ final class UnreachableRoutes {
     }
 
     private static boolean coversValues(List<TrafficValueMatch> wide, List<TrafficValueMatch> narrow, boolean headers) {
-        return wide.stream().allMatch(one -> narrow.stream().anyMatch(other -> {
-            boolean sameName = headers
-                    ? one.getName().equalsIgnoreCase(other.getName())
-                    : one.getName().equals(other.getName());
-            return sameName && one.toBuilder().setName(other.getName()).build().equals(other);
-        }));
+        return wide.stream()
+                .allMatch(one -> narrow.stream().anyMatch(other -> {
+                    boolean sameName = headers
+                            ? one.getName().equalsIgnoreCase(other.getName())
+                            : one.getName().equals(other.getName());
+                    return sameName
+                            && one.toBuilder().setName(other.getName()).build().equals(other);
+                }));
     }
 }

@@ -4,7 +4,7 @@ import java.io.ObjectInputFilter;
 
 /**
  * Disables Java deserialization in this process, because deserializing untrusted bytes can run arbitrary code. Ratis
- * 3.3.0 would deserialize the exceptions that other members send ({@code GrpcUtil.tryUnwrapThrowable}). With this
+ * 3.3.1 would deserialize the exceptions that other members send ({@code GrpcUtil.tryUnwrapThrowable}). With this
  * filter it falls back to their class names.
  */
 public final class DeserializationFilter {

@@ -45,13 +45,12 @@ public final class ProcessLog {
      * Sets the levels of libraries. They are normally quiet (see {@link LogSetup}), but log more at debug and trace.
      */
     private static void setLibraries(LoggerContext context, String level) {
-        ch.qos.logback.classic.Level theirs =
-                switch (level) {
-                    case "trace" -> ch.qos.logback.classic.Level.DEBUG;
-                    case "debug" -> ch.qos.logback.classic.Level.INFO;
-                    case "error" -> ch.qos.logback.classic.Level.ERROR;
-                    default -> ch.qos.logback.classic.Level.WARN;
-                };
+        ch.qos.logback.classic.Level theirs = switch (level) {
+            case "trace" -> ch.qos.logback.classic.Level.DEBUG;
+            case "debug" -> ch.qos.logback.classic.Level.INFO;
+            case "error" -> ch.qos.logback.classic.Level.ERROR;
+            default -> ch.qos.logback.classic.Level.WARN;
+        };
         boolean details = level.equals("debug") || level.equals("trace");
         context.getLogger("org.apache.ratis").setLevel(details ? theirs : ch.qos.logback.classic.Level.ERROR);
         context.getLogger("io.netty").setLevel(theirs);

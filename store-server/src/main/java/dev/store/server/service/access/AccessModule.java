@@ -56,8 +56,11 @@ public final class AccessModule implements ServerModule {
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
         context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
         startCredentialExpiry(context);
-        context.settings().access().rootPassword().ifPresent(password -> context.threads()
-                .every(BOOTSTRAP_POLL_INTERVAL, "access bootstrap", new AccessBootstrap(context, password)));
+        context.settings()
+                .access()
+                .rootPassword()
+                .ifPresent(password -> context.threads()
+                        .every(BOOTSTRAP_POLL_INTERVAL, "access bootstrap", new AccessBootstrap(context, password)));
         ports.grpc()
                 .add(new AccessService(
                         context,

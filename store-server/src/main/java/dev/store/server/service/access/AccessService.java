@@ -173,9 +173,11 @@ final class AccessService implements BindableService {
     }
 
     private CompletableFuture<LogoutResponse> logout(Caller caller, LogoutRequest request) {
-        return accounts.logins().logout(caller).thenApply(changed -> LogoutResponse.newBuilder()
-                .setHeader(headers.at(changed.revision()))
-                .build());
+        return accounts.logins()
+                .logout(caller)
+                .thenApply(changed -> LogoutResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
     }
 
     private CompletableFuture<AccessStatusResponse> status(Caller caller, AccessStatusRequest request) {
@@ -279,11 +281,12 @@ final class AccessService implements BindableService {
         String secret = TokenSecrets.ofService();
         TokenCreation creation = new TokenCreation(
                 request.getName(), request.getRolesList(), TokenCreation.expiry(request.getTtlMs()), secret);
-        return accounts.change(caller, creation).thenApply(changed -> CreateTokenResponse.newBuilder()
-                .setHeader(headers.at(changed.revision()))
-                .setSecret(secret)
-                .setToken(AccountProtos.token(changed.account(AccessTokenRecord.parser())))
-                .build());
+        return accounts.change(caller, creation)
+                .thenApply(changed -> CreateTokenResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .setSecret(secret)
+                        .setToken(AccountProtos.token(changed.account(AccessTokenRecord.parser())))
+                        .build());
     }
 
     private CompletableFuture<RevokeTokenResponse> revokeToken(Caller caller, RevokeTokenRequest request) {

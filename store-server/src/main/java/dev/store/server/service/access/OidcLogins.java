@@ -76,9 +76,11 @@ final class OidcLogins {
 
     CompletableFuture<StartOidcLoginResponse> start(StartOidcLoginRequest request) {
         checkRedirectUri(request.getRedirectUri());
-        return run(request.getProvider(), client -> client.start(request.getRedirectUri())
-                .setHeader(headers.now())
-                .build());
+        return run(
+                request.getProvider(),
+                client -> client.start(request.getRedirectUri())
+                        .setHeader(headers.now())
+                        .build());
     }
 
     CompletableFuture<FinishOidcLoginResponse> finish(FinishOidcLoginRequest request) {
@@ -89,17 +91,21 @@ final class OidcLogins {
         }
         checkRedirectUri(attempt.getRedirectUri());
         checkLength("query", request.getQuery(), MAX_QUERY_CHARACTERS);
-        return run(attempt.getProvider(), client -> client.finish(attempt, request.getQuery())
-                .setHeader(headers.now())
-                .build());
+        return run(
+                attempt.getProvider(),
+                client -> client.finish(attempt, request.getQuery())
+                        .setHeader(headers.now())
+                        .build());
     }
 
     CompletableFuture<RenewOidcLoginResponse> renew(RenewOidcLoginRequest request) {
         checkLength("refresh_token", request.getRefreshToken(), TokenText.MOST_CHARACTERS);
-        return run(request.getProvider(), client -> RenewOidcLoginResponse.newBuilder()
-                .setTokens(client.renew(request.getRefreshToken()))
-                .setHeader(headers.now())
-                .build());
+        return run(
+                request.getProvider(),
+                client -> RenewOidcLoginResponse.newBuilder()
+                        .setTokens(client.renew(request.getRefreshToken()))
+                        .setHeader(headers.now())
+                        .build());
     }
 
     CompletableFuture<RevokeOidcLoginResponse> revoke(RevokeOidcLoginRequest request) {

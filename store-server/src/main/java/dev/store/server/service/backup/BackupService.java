@@ -111,15 +111,18 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
 
     @Override
     public void position(BackupPositionRequest request, StreamObserver<BackupPosition> call) {
-        UnaryResponses.respond(call, () -> context.reads().pool().submit(() -> {
-            try {
-                return status.published().toBuilder()
-                        .addAllKeys(new Envelope(context.settings().backup().keyFile()).fingerprints())
-                        .build();
-            } catch (IOException e) {
-                throw new StoreException(ErrorCode.BACKUP_FAILED, Failures.describe(e));
-            }
-        }));
+        UnaryResponses.respond(
+                call,
+                () -> context.reads().pool().submit(() -> {
+                    try {
+                        return status.published().toBuilder()
+                                .addAllKeys(
+                                        new Envelope(context.settings().backup().keyFile()).fingerprints())
+                                .build();
+                    } catch (IOException e) {
+                        throw new StoreException(ErrorCode.BACKUP_FAILED, Failures.describe(e));
+                    }
+                }));
     }
 
     @Override

@@ -59,17 +59,15 @@ final class OwnHistory {
         BackupPosition known = position();
         Archive archive = coverage == null ? choose(known) : archive();
         Catalog catalog = list(archive);
-        Optional<String> obstacle =
-                switch (continuity.check(archive, catalog, known)) {
-                    case FORKED -> Optional.of("has writes that this cluster lacks, as after a start on old disks");
-                    case UNKNOWN ->
-                        Optional.of("may have writes that this cluster lacks, and the log to compare it with is gone");
-                    case CONTINUES, PLAUSIBLE ->
-                        catalog.changes().size() > MAX_CHANGES
-                                        && !context.settings().delete()
-                                ? Optional.of("has too many objects, because no lifecycle rule deletes any")
-                                : Optional.empty();
-                };
+        Optional<String> obstacle = switch (continuity.check(archive, catalog, known)) {
+            case FORKED -> Optional.of("has writes that this cluster lacks, as after a start on old disks");
+            case UNKNOWN ->
+                Optional.of("may have writes that this cluster lacks, and the log to compare it with is gone");
+            case CONTINUES, PLAUSIBLE ->
+                catalog.changes().size() > MAX_CHANGES && !context.settings().delete()
+                        ? Optional.of("has too many objects, because no lifecycle rule deletes any")
+                        : Optional.empty();
+        };
         if (obstacle.isPresent()) {
             recordMix(archive, catalog);
             branch(archive.history(), obstacle.get());

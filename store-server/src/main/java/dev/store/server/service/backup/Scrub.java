@@ -110,9 +110,10 @@ final class Scrub {
     }
 
     private void finishPass() {
-        context.status().update(report -> report.setAllCheckedMs(clock.millis())
-                .setCheckedObjects(read.size())
-                .setCheckedBytes(readBytes));
+        context.status()
+                .update(report -> report.setAllCheckedMs(clock.millis())
+                        .setCheckedObjects(read.size())
+                        .setCheckedBytes(readBytes));
         Duration pause = Collections.min(List.of(
                 Duration.ofSeconds(read.size() + readBytes / BYTES_A_SECOND),
                 Duration.ofDays(1),

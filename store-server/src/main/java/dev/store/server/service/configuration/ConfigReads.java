@@ -218,8 +218,9 @@ final class ConfigReads {
 
     static boolean wanted(ConfigEntry newest, ConfigListRequest request) {
         return (request.getDeleted() || !newest.getDeleted())
-                && request.getLabelsMap().entrySet().stream().allMatch(label -> label.getValue()
-                        .equals(newest.getLabelsMap().get(label.getKey())));
+                && request.getLabelsMap().entrySet().stream()
+                        .allMatch(label ->
+                                label.getValue().equals(newest.getLabelsMap().get(label.getKey())));
     }
 
     CompletableFuture<ConfigSearchResponse> search(Caller caller, ConfigSearchRequest request) {

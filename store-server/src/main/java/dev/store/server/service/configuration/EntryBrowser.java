@@ -51,8 +51,9 @@ final class EntryBrowser {
                         .large(
                                 request.getRead(),
                                 view -> fromKeyspace(new ConfigKeyspaceReader(view), first, page.get()))
-                : context.records().fresh(request.getRead()).thenCompose(revision -> context.pool()
-                        .submit(() -> fromView(revision, first, page.get())));
+                : context.records()
+                        .fresh(request.getRead())
+                        .thenCompose(revision -> context.pool().submit(() -> fromView(revision, first, page.get())));
     }
 
     private ConfigBrowseResponse fromView(long revision, EntryName first, Page page) {
@@ -60,9 +61,11 @@ final class EntryBrowser {
             if (!ConfigReads.within(state.name(), first)) {
                 break;
             }
-            page.add(state.name(), state.record(), () -> Objects.requireNonNull(
-                            state.exists() ? state.newest() : state.canary())
-                    .entry());
+            page.add(
+                    state.name(),
+                    state.record(),
+                    () -> Objects.requireNonNull(state.exists() ? state.newest() : state.canary())
+                            .entry());
         }
         return page.build(context.headers().at(revision));
     }

@@ -73,8 +73,9 @@ final class DiscoveryService {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
-    private static final MethodPermission<HeartbeatRequest> BEATS =
-            MethodPermission.writeEach(AccessKind.ACCESS_KIND_SERVICES, request -> request.getRefsList().stream()
+    private static final MethodPermission<HeartbeatRequest> BEATS = MethodPermission.writeEach(
+            AccessKind.ACCESS_KIND_SERVICES,
+            request -> request.getRefsList().stream()
                     .map(ref -> NameRange.of(ref.getService()))
                     .distinct()
                     .toList());
@@ -250,10 +251,11 @@ final class DiscoveryService {
 
     private CompletableFuture<UpdateInstanceResponse> updateInstance(Caller caller, UpdateInstanceRequest request) {
         InstanceKey key = InstanceRequests.ref("ref", request.getRef());
-        return registry.update(caller, key, request).thenApply(result -> UpdateInstanceResponse.newBuilder()
-                .setHeader(headers.at(result.revision()))
-                .setStillDraining(result.stillDraining())
-                .build());
+        return registry.update(caller, key, request)
+                .thenApply(result -> UpdateInstanceResponse.newBuilder()
+                        .setHeader(headers.at(result.revision()))
+                        .setStillDraining(result.stillDraining())
+                        .build());
     }
 
     private CompletableFuture<HeartbeatResponse> beat(Caller caller, HeartbeatRequest request, boolean periodic) {
@@ -282,8 +284,9 @@ final class DiscoveryService {
             return CompletableFuture.completedFuture(
                     response.setHeader(headers.at(written.get().getRevision())).build());
         }
-        return registry.records().fresh(FROM_MEMORY).thenApply(revision -> response.setHeader(headers.at(revision))
-                .build());
+        return registry.records()
+                .fresh(FROM_MEMORY)
+                .thenApply(revision -> response.setHeader(headers.at(revision)).build());
     }
 
     private CompletableFuture<SetPolicyResponse> setPolicy(Caller caller, SetPolicyRequest request) {

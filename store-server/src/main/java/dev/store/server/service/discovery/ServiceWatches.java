@@ -137,13 +137,12 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
                     ErrorCode.TOO_LARGE,
                     "known: " + request.getKnownCount() + " (expected: at most " + Limits.SERVICE_WATCH_KNOWN + ")");
         }
-        String service =
-                switch (request.getScopeCase()) {
-                    case SERVICE -> InstanceRequests.service("service", request.getService());
-                    case ALL_INSTANCES, NAMES -> null;
-                    case SCOPE_NOT_SET ->
-                        throw InstanceRequests.invalid("scope", "not set", "one of service, all_instances, names");
-                };
+        String service = switch (request.getScopeCase()) {
+            case SERVICE -> InstanceRequests.service("service", request.getService());
+            case ALL_INSTANCES, NAMES -> null;
+            case SCOPE_NOT_SET ->
+                throw InstanceRequests.invalid("scope", "not set", "one of service, all_instances, names");
+        };
         if (service == null && !request.getFromRegion().isEmpty()) {
             throw InstanceRequests.invalid("from_region", "set", "only in a watch of one service");
         }

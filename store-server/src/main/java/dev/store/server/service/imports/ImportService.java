@@ -113,8 +113,9 @@ final class ImportService implements BindableService {
     /** Completes when the feature level is reached, and this member knows all earlier batches. */
     private CompletableFuture<Long> admit(ImportBatch batch) {
         ImportRequests.validate(batch);
-        return level.isReached().thenRun(() -> level.require("imports")).thenCompose(reached -> context.records()
-                .fresh(LINEARIZABLE));
+        return level.isReached()
+                .thenRun(() -> level.require("imports"))
+                .thenCompose(reached -> context.records().fresh(LINEARIZABLE));
     }
 
     private CompletableFuture<ImportResponse> write(Caller sender, ImportRequest request) {
@@ -148,12 +149,13 @@ final class ImportService implements BindableService {
     private CompletableFuture<CheckImportResponse> check(Caller sender, CheckImportRequest request) {
         ImportBatch batch = request.getBatch();
         Caller caller = within(sender, batch.getScope());
-        return admit(batch).thenCompose(revision -> context.reads()
-                .large(
-                        ReadOptions.newBuilder()
-                                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                                .build(),
-                        view -> check(caller, batch, view)));
+        return admit(batch)
+                .thenCompose(revision -> context.reads()
+                        .large(
+                                ReadOptions.newBuilder()
+                                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                                        .build(),
+                                view -> check(caller, batch, view)));
     }
 
     private CheckImportResponse check(Caller caller, ImportBatch batch, KeyspaceView view) {
@@ -217,9 +219,10 @@ final class ImportService implements BindableService {
     private void requireNotInUse(long leaseId, KeyspaceView view) {
         List<ByteString> keys = context.replica().leaseKeys(leaseId);
         if (!keys.isEmpty()
-                && keys.stream().allMatch(key -> view.get(key, 0)
-                        .filter(found -> found.importRevision() == 0)
-                        .isPresent())) {
+                && keys.stream()
+                        .allMatch(key -> view.get(key, 0)
+                                .filter(found -> found.importRevision() == 0)
+                                .isPresent())) {
             throw ImportRequests.leaseExists(leaseId);
         }
     }
@@ -285,9 +288,12 @@ final class ImportService implements BindableService {
 
     private CompletableFuture<ListZnodesResponse> listZnodes(Caller caller, ListZnodesRequest request) {
         ImportRequests.validate(scope(request));
-        return context.reads().large(LINEARIZABLE, view -> znodes.get()
-                .list(within(caller, scope(request)), request, view)
-                .setHeader(context.headers().at(view.revision()))
-                .build());
+        return context.reads()
+                .large(
+                        LINEARIZABLE,
+                        view -> znodes.get()
+                                .list(within(caller, scope(request)), request, view)
+                                .setHeader(context.headers().at(view.revision()))
+                                .build());
     }
 }

@@ -139,24 +139,29 @@ public final class KvService implements BindableService {
 
     private CompletableFuture<KeyListResponse> list(Caller caller, KeyListRequest request) {
         KeyListing.validate(request);
-        return reads.large(request.getRead(), view -> KeyListing.page(readable(caller, view), request)
-                .setHeader(headers.at(view.revision()))
-                .build());
+        return reads.large(
+                request.getRead(),
+                view -> KeyListing.page(readable(caller, view), request)
+                        .setHeader(headers.at(view.revision()))
+                        .build());
     }
 
     private CompletableFuture<KeySearchResponse> search(Caller caller, KeySearchRequest request) {
         KeySearch.validate(request);
         return reads.large(
-                request.getRead(), view -> KeySearch.page(readable(caller, view), request, Limits.SEARCHED_KEYS)
+                request.getRead(),
+                view -> KeySearch.page(readable(caller, view), request, Limits.SEARCHED_KEYS)
                         .setHeader(headers.at(view.revision()))
                         .build());
     }
 
     private CompletableFuture<KeyHistoryResponse> history(Caller caller, KeyHistoryRequest request) {
         KeyHistory.validate(request);
-        return reads.large(request.getRead(), view -> KeyHistory.page(view, caller.namespace(), request)
-                .setHeader(headers.at(view.revision()))
-                .build());
+        return reads.large(
+                request.getRead(),
+                view -> KeyHistory.page(view, caller.namespace(), request)
+                        .setHeader(headers.at(view.revision()))
+                        .build());
     }
 
     /** Call this after the view was opened, so that the permissions are at least as new as the keys. */
@@ -166,18 +171,20 @@ public final class KvService implements BindableService {
 
     private CompletableFuture<PutResponse> put(Caller caller, PutRequest request) {
         Requests.put(request.getPut());
-        return propose(caller.command().setPut(request.getPut())).thenApply(result -> PutResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .setResult(result.getPut())
-                .build());
+        return propose(caller.command().setPut(request.getPut()))
+                .thenApply(result -> PutResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .setResult(result.getPut())
+                        .build());
     }
 
     private CompletableFuture<DeleteResponse> delete(Caller caller, DeleteRequest request) {
         Requests.delete(request.getDelete());
-        return propose(caller.command().setDelete(request.getDelete())).thenApply(result -> DeleteResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .setResult(result.getDelete())
-                .build());
+        return propose(caller.command().setDelete(request.getDelete()))
+                .thenApply(result -> DeleteResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .setResult(result.getDelete())
+                        .build());
     }
 
     private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest request) {

@@ -87,21 +87,23 @@ public final class LeaseService implements BindableService {
                 .setLeaseId(request.getLeaseId() == 0 ? randomId() : request.getLeaseId())
                 .setTtlMs(request.getTtlMs())
                 .build();
-        return propose(caller.command().setGrantLease(grant)).thenApply(result -> LeaseGrantResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .setLeaseId(result.getGrantLease().getLeaseId())
-                .setTtlMs(result.getGrantLease().getTtlMs())
-                .build());
+        return propose(caller.command().setGrantLease(grant))
+                .thenApply(result -> LeaseGrantResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .setLeaseId(result.getGrantLease().getLeaseId())
+                        .setTtlMs(result.getGrantLease().getTtlMs())
+                        .build());
     }
 
     private CompletableFuture<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest request) {
         Requests.leaseId(request.getLeaseId());
         RevokeLease revoke =
                 RevokeLease.newBuilder().setLeaseId(request.getLeaseId()).build();
-        return propose(caller.command().setRevokeLease(revoke)).thenApply(result -> LeaseRevokeResponse.newBuilder()
-                .setHeader(headers.at(result.getRevision()))
-                .setDeleted(result.getRevokeLease().getDeleted())
-                .build());
+        return propose(caller.command().setRevokeLease(revoke))
+                .thenApply(result -> LeaseRevokeResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .setDeleted(result.getRevokeLease().getDeleted())
+                        .build());
     }
 
     private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
@@ -171,9 +173,11 @@ public final class LeaseService implements BindableService {
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                 .setAtLeastRevision(reply.getRevision())
                 .build();
-        return reads.large(read, view -> response.addAllKeys(keys(caller, request.getLeaseId()))
-                .setMayRevoke(VisibleLeases.to(caller, replica).mayRevoke(request.getLeaseId()))
-                .build());
+        return reads.large(
+                read,
+                view -> response.addAllKeys(keys(caller, request.getLeaseId()))
+                        .setMayRevoke(VisibleLeases.to(caller, replica).mayRevoke(request.getLeaseId()))
+                        .build());
     }
 
     private List<ByteString> keys(Caller caller, long leaseId) {

@@ -79,8 +79,9 @@ final class LatchCalls {
         ByteString key = Scope.records(id.namespace()).key(BarrierCommands.latchKey(id.name()));
         return context.records()
                 .reads()
-                .brief(ReadOptions.getDefaultInstance(), view -> view.get(key, 0)
-                        .map(LatchState::of))
+                .brief(
+                        ReadOptions.getDefaultInstance(),
+                        view -> view.get(key, 0).map(LatchState::of))
                 .thenCompose(seen -> countDown(caller, id, Math.max(1, by), seen.orElse(null), 1));
     }
 

@@ -42,8 +42,9 @@ final class LockReads {
     CompletableFuture<DescribeLockResponse> describe(Caller caller, DescribeLockRequest request) {
         LockId id = LockRequests.id(caller, request.getName());
         int limit = LockRequests.limit(request.getLimit());
-        return context.records().fresh(request.getRead()).thenApply(revision -> context.queues()
-                .read(id, queue -> {
+        return context.records()
+                .fresh(request.getRead())
+                .thenApply(revision -> context.queues().read(id, queue -> {
                     DescribeLockResponse.Builder response = DescribeLockResponse.newBuilder()
                             .setHeader(context.headers().at(revision))
                             .setHolderCount(queue.holders())
@@ -92,9 +93,15 @@ final class LockReads {
 
     /** The token of an owner's entry, whether it holds or waits. */
     CompletableFuture<Optional<Long>> tokenOf(LockId id, com.google.protobuf.ByteString ownerKey) {
-        return context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
-                        dev.store.raft.keyspace.Scope.records(id.namespace()).key(ownerKey), 0)
-                .map(KeyRecord::createRevision));
+        return context.records()
+                .reads()
+                .brief(
+                        ReadOptions.getDefaultInstance(),
+                        view -> view.get(
+                                        dev.store.raft.keyspace.Scope.records(id.namespace())
+                                                .key(ownerKey),
+                                        0)
+                                .map(KeyRecord::createRevision));
     }
 
     /** Finds the queue of an entry in the view, or else in the keyspace. */
@@ -103,8 +110,15 @@ final class LockReads {
         if (known != null) {
             return CompletableFuture.completedFuture(Optional.of(known.queue()));
         }
-        return context.records().reads().brief(ReadOptions.getDefaultInstance(), view -> view.get(
-                        dev.store.raft.keyspace.Scope.records(id.namespace()).key(ownerKey), 0)
-                .map(found -> LockQueue.of(LockOps.owner(found.value()).getQueue())));
+        return context.records()
+                .reads()
+                .brief(
+                        ReadOptions.getDefaultInstance(),
+                        view -> view.get(
+                                        dev.store.raft.keyspace.Scope.records(id.namespace())
+                                                .key(ownerKey),
+                                        0)
+                                .map(found -> LockQueue.of(
+                                        LockOps.owner(found.value()).getQueue())));
     }
 }

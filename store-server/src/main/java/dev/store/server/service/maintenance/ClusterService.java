@@ -64,10 +64,12 @@ public final class ClusterService implements BindableService {
     }
 
     private CompletableFuture<MembersResponse> members(Caller caller, MembersRequest request) {
-        return statusCollector.members().thenApply(members -> MembersResponse.newBuilder()
-                .setHeader(headers.now())
-                .addAllMembers(members)
-                .build());
+        return statusCollector
+                .members()
+                .thenApply(members -> MembersResponse.newBuilder()
+                        .setHeader(headers.now())
+                        .addAllMembers(members)
+                        .build());
     }
 
     private CompletableFuture<MemberChangeResponse> addLearner(Caller caller, AddLearnerRequest request) {

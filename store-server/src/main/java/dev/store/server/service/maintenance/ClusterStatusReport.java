@@ -54,8 +54,9 @@ final class ClusterStatusReport extends MaintenancePeerGrpc.MaintenancePeerImplB
             return CompletableFuture.completedFuture(List.of());
         }
         return ClusterSurvey.all(
-                context.replica().info(), () -> local(request), member -> MaintenancePeerGrpc.newFutureStub(
-                                context.members().channel(member.clientEndpoint()))
+                context.replica().info(),
+                () -> local(request),
+                member -> MaintenancePeerGrpc.newFutureStub(context.members().channel(member.clientEndpoint()))
                         .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .localSamples(request));
     }

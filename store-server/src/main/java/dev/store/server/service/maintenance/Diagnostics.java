@@ -34,19 +34,21 @@ final class Diagnostics {
 
     /** Runs on the read pool, because it reads the container's limits from files, and because that pool's queue is bounded. */
     private CompletableFuture<DiagnoseResponse> details(Caller caller, DiagnoseRequest request) {
-        return context.reads().pool().submit(() -> DiagnoseResponse.newBuilder()
-                .setHeader(context.headers().now())
-                .setNowMs(System.currentTimeMillis())
-                .putAllSettings(context.statusReporter().settings())
-                .addAllSyncCounts(context.replica().health().syncs().counts())
-                .setMaxHeapBytes(Runtime.getRuntime().maxMemory())
-                .setMachineMemoryBytes(machineMemoryBytes())
-                .setPlatform(platform())
-                .setAccessMode(context.authorizer().table().mode())
-                .setStoredDataChecked(context.replica().info().ready()
-                        && context.statusReporter().showsAllDataProblems(caller))
-                .addAllThreads(request.getThreads() ? threads() : List.of())
-                .build());
+        return context.reads()
+                .pool()
+                .submit(() -> DiagnoseResponse.newBuilder()
+                        .setHeader(context.headers().now())
+                        .setNowMs(System.currentTimeMillis())
+                        .putAllSettings(context.statusReporter().settings())
+                        .addAllSyncCounts(context.replica().health().syncs().counts())
+                        .setMaxHeapBytes(Runtime.getRuntime().maxMemory())
+                        .setMachineMemoryBytes(machineMemoryBytes())
+                        .setPlatform(platform())
+                        .setAccessMode(context.authorizer().table().mode())
+                        .setStoredDataChecked(context.replica().info().ready()
+                                && context.statusReporter().showsAllDataProblems(caller))
+                        .addAllThreads(request.getThreads() ? threads() : List.of())
+                        .build());
     }
 
     private static long machineMemoryBytes() {

@@ -62,10 +62,13 @@ final class FailoverHeadroom {
         ReplicaInfo info = context.replica().info();
         boolean learner = info.members().stream()
                 .anyMatch(member -> member.learner() && member.name().equals(info.name()));
-        var unused = ClusterSurvey.all(info, this::local, member -> MaintenancePeerGrpc.newFutureStub(
-                                context.members().channel(member.clientEndpoint()))
-                        .withDeadlineAfter(TIMEOUT)
-                        .localLoad(LocalLoadRequest.getDefaultInstance()))
+        var unused = ClusterSurvey.all(
+                        info,
+                        this::local,
+                        member -> MaintenancePeerGrpc.newFutureStub(
+                                        context.members().channel(member.clientEndpoint()))
+                                .withDeadlineAfter(TIMEOUT)
+                                .localLoad(LocalLoadRequest.getDefaultInstance()))
                 .thenAccept(results -> {
                     List<String> found = overflows(results, learner);
                     if (problems.isEmpty()) {

@@ -102,8 +102,11 @@ final class NamespaceService implements BindableService {
         int limit = request.getLimit() == 0 ? MAX_PAGE : request.getLimit();
         return context.reads().large(LOCAL, view -> {
             PermissionSet permissions = context.authorizer().permissions(caller);
-            List<String> found = Namespaces.list(view, request.getAfter(), limit + 1, namespace -> DATA.stream()
-                    .anyMatch(data -> data.isReadableIn(namespace, permissions, view)));
+            List<String> found = Namespaces.list(
+                    view,
+                    request.getAfter(),
+                    limit + 1,
+                    namespace -> DATA.stream().anyMatch(data -> data.isReadableIn(namespace, permissions, view)));
             return ListNamespacesResponse.newBuilder()
                     .setHeader(context.headers().at(view.revision()))
                     .addAllNamespaces(found.subList(0, Math.min(limit, found.size())))

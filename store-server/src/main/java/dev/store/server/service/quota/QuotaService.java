@@ -142,17 +142,20 @@ final class QuotaService implements BindableService {
     /** A caller can see the quota and usage of each namespace in which it has a permission. */
     private static boolean maySee(PermissionSet permissions, String namespace) {
         return permissions.allows(ALL)
-                || DATA.stream().anyMatch(kind -> ACTIONS.stream()
-                        .anyMatch(action -> permissions.allowsSome(action, kind, namespace)));
+                || DATA.stream()
+                        .anyMatch(kind ->
+                                ACTIONS.stream().anyMatch(action -> permissions.allowsSome(action, kind, namespace)));
     }
 
     private CompletableFuture<ListQuotasResponse> list(Caller caller, ListQuotasRequest request) {
         Predicate<String> wanted =
                 namespace -> (request.getNamespace().isEmpty() || namespace.equals(request.getNamespace()))
                         && maySee(authorizer.permissions(caller), namespace);
-        return reads.read(ReadOptions.getDefaultInstance(), view -> ListQuotasResponse.newBuilder()
-                .setHeader(headers.at(view.revision()))
-                .addAllNamespaces(usageReport.list(view, request.getAll(), wanted))
-                .build());
+        return reads.read(
+                ReadOptions.getDefaultInstance(),
+                view -> ListQuotasResponse.newBuilder()
+                        .setHeader(headers.at(view.revision()))
+                        .addAllNamespaces(usageReport.list(view, request.getAll(), wanted))
+                        .build());
     }
 }

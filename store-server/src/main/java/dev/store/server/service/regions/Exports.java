@@ -59,9 +59,10 @@ final class Exports {
     CompletableFuture<RegionDescribeResponse> describe(Caller caller, RegionDescribeRequest request) {
         RegionSelection selection = Selections.validated(request.getSelection());
         if (request.getCheckOnly()) {
-            return context.fresh().thenApply(revision -> RegionDescribeResponse.newBuilder()
-                    .setHeader(context.server().headers().at(revision))
-                    .build());
+            return context.fresh()
+                    .thenApply(revision -> RegionDescribeResponse.newBuilder()
+                            .setHeader(context.server().headers().at(revision))
+                            .build());
         }
         return context.level()
                 .isReached()

@@ -55,8 +55,10 @@ final class ClientPolicies {
                     .filter(target -> target.getWeight() > 0)
                     .toList();
             reduced.addRoutesBuilder().addAllTargets(targets);
-            targets.stream().map(TrafficTarget::getSubset).distinct().forEach(name -> TrafficShares.subset(policy, name)
-                    .ifPresent(reduced::addSubsets));
+            targets.stream()
+                    .map(TrafficTarget::getSubset)
+                    .distinct()
+                    .forEach(name -> TrafficShares.subset(policy, name).ifPresent(reduced::addSubsets));
         });
         return reduced.build();
     }
@@ -84,8 +86,9 @@ final class ClientPolicies {
                 Map.entry(
                         "tls",
                         policy.hasTls()
-                                || anyRoute(resolved, route -> route.getTargetsList().stream()
-                                        .anyMatch(TrafficTarget::hasTls)))));
+                                || anyRoute(
+                                        resolved,
+                                        route -> route.getTargetsList().stream().anyMatch(TrafficTarget::hasTls)))));
     }
 
     /** Those, and the fields that need the attributes or the outcome of a call. */

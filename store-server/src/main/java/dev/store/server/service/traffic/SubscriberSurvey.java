@@ -128,10 +128,12 @@ final class SubscriberSurvey extends TrafficPeerGrpc.TrafficPeerImplBase {
 
     /** A service, and all services that its routes can lead to. */
     private Set<String> reachedFrom(String namespace, String service) {
-        return ResolvedPolicy.reach(service, name -> Stream.ofNullable(policies.policy(namespace, name))
-                .flatMap(version -> version.getPolicy().getRoutesList().stream())
-                .flatMap(route -> route.getTargetsList().stream())
-                .map(target -> target.getService().isEmpty() ? name : target.getService()));
+        return ResolvedPolicy.reach(
+                service,
+                name -> Stream.ofNullable(policies.policy(namespace, name))
+                        .flatMap(version -> version.getPolicy().getRoutesList().stream())
+                        .flatMap(route -> route.getTargetsList().stream())
+                        .map(target -> target.getService().isEmpty() ? name : target.getService()));
     }
 
     /** Adds up groups, and keeps the first names of each. */
@@ -141,15 +143,18 @@ final class SubscriberSurvey extends TrafficPeerGrpc.TrafficPeerImplBase {
                         .thenComparingInt(TrafficSubscriberGroup::getSupportValue));
 
         void add(TrafficSubscriberGroup group) {
-            groups.merge(group, group, (first, second) -> first.toBuilder()
-                    .setCount(first.getCount() + second.getCount())
-                    .clearSubscribers()
-                    .addAllSubscribers(
-                            Stream.concat(first.getSubscribersList().stream(), second.getSubscribersList().stream())
+            groups.merge(
+                    group,
+                    group,
+                    (first, second) -> first.toBuilder()
+                            .setCount(first.getCount() + second.getCount())
+                            .clearSubscribers()
+                            .addAllSubscribers(Stream.concat(
+                                            first.getSubscribersList().stream(), second.getSubscribersList().stream())
                                     .sorted(ORDER)
                                     .limit(Limits.TRAFFIC_NAMED_SUBSCRIBERS)
                                     .toList())
-                    .build());
+                            .build());
         }
 
         List<TrafficSubscriberGroup> list() {

@@ -101,8 +101,9 @@ final class TrafficService {
                         this::explain)
                 .unary(TrafficGrpc.getSubscribersMethod(), SUBSCRIBERS, this::subscribers)
                 .serveEncoded(
-                        TrafficGrpc.getWatchMethod(), WATCH, (caller, request, call) -> new SingleSubscriptionStream(
-                                        call, executor, null)
+                        TrafficGrpc.getWatchMethod(),
+                        WATCH,
+                        (caller, request, call) -> new SingleSubscriptionStream(call, executor, null)
                                 .start(stream -> watch(caller, request, stream)))
                 .as(WorkClass.SUBSCRIPTION)
                 .bound();
@@ -158,10 +159,11 @@ final class TrafficService {
     private CompletableFuture<TrafficExplainResponse> explain(Caller caller, TrafficExplainRequest request) {
         service("service", request.getService());
         ExplainRequests.check(request);
-        return records.fresh(ReadOptions.getDefaultInstance()).thenApply(revision -> explainer
-                .explain(caller, request)
-                .setHeader(headers.at(revision))
-                .build());
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenApply(revision -> explainer
+                        .explain(caller, request)
+                        .setHeader(headers.at(revision))
+                        .build());
     }
 
     private CompletableFuture<TrafficSubscribersResponse> subscribers(

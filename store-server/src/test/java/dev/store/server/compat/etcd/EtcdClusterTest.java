@@ -241,10 +241,13 @@ class EtcdClusterTest {
     void leadershipMovesToTheMemberNamed() {
         Node target = cluster.follower();
 
-        TestCluster.awaitServed("the leadership transfer", () -> at(cluster.leader())
-                .maintenance()
-                .moveLeader(
-                        MoveLeaderRequest.newBuilder().setTargetID(idOf(target)).build()));
+        TestCluster.awaitServed(
+                "the leadership transfer",
+                () -> at(cluster.leader())
+                        .maintenance()
+                        .moveLeader(MoveLeaderRequest.newBuilder()
+                                .setTargetID(idOf(target))
+                                .build()));
 
         TestCluster.await("the target is the leader", () -> cluster.leader() == target);
         EtcdErrorAssertions.expect(

@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests etcd's JSON gateway on the HTTP port of a node. */
-// On JDK 17, a read of a response body ignores the interrupt of an ordinary timeout.
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(120)
 class EtcdJsonTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -155,7 +155,8 @@ class EncryptedApplicationTest extends OneNode {
         XdsRolloutRequest change =
                 XdsRolloutRequest.newBuilder().addServices(service).build();
         TestCluster.await(
-                text, () -> XdsGrpc.newBlockingStub(node().channel()).rollout(change).getClientsList().stream()
+                text,
+                () -> XdsGrpc.newBlockingStub(node().channel()).rollout(change).getClientsList().stream()
                         .flatMap(client -> client.getNotesList().stream())
                         .anyMatch(note -> note.contains(text)));
     }
@@ -164,9 +165,13 @@ class EncryptedApplicationTest extends OneNode {
     private void assertPassing(Map<String, ManagedChannel> callers, String authorization, String... expected) {
         publish("tls: {mode: mutual}\nauthorization: {" + authorization + "}");
         Set<String> passing = Set.of(expected);
-        TestCluster.await(authorization, () -> callers.entrySet().stream()
-                .allMatch(caller -> outcome(caller.getValue())
-                        == (passing.contains(caller.getKey()) ? Status.Code.OK : Status.Code.PERMISSION_DENIED)));
+        TestCluster.await(
+                authorization,
+                () -> callers.entrySet().stream()
+                        .allMatch(caller -> outcome(caller.getValue())
+                                == (passing.contains(caller.getKey())
+                                        ? Status.Code.OK
+                                        : Status.Code.PERMISSION_DENIED)));
         for (String caller : callers.keySet()) {
             TrafficDecision decision = TrafficGrpc.newBlockingStub(node().channel())
                     .explain(TrafficExplainRequest.newBuilder()

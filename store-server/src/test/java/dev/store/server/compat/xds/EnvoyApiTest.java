@@ -49,13 +49,11 @@ class EnvoyApiTest {
     }
 
     private static String signature(FieldDescriptor field) {
-        String type =
-                switch (field.getJavaType()) {
-                    case MESSAGE ->
-                        field.isMapField() ? "map" : field.getMessageType().getFullName();
-                    case ENUM -> values(field.getEnumType());
-                    default -> field.getType().toString();
-                };
+        String type = switch (field.getJavaType()) {
+            case MESSAGE -> field.isMapField() ? "map" : field.getMessageType().getFullName();
+            case ENUM -> values(field.getEnumType());
+            default -> field.getType().toString();
+        };
         return field.getNumber() + (field.isRepeated() ? " repeated " : " ") + type;
     }
 

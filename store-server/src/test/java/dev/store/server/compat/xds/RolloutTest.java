@@ -146,8 +146,10 @@ class RolloutTest {
         reply(proxy, null);
         XdsRolloutResponse rejected = settled(bad);
         assertThat(rejected.getAccepted()).isZero();
-        assertThat(rejected.getClientsList()).singleElement().satisfies(client -> assertThat(client.getReason())
-                .isEqualTo("the traffic policy of " + CLUSTER.namespace() + "/shop, version 2: too slow"));
+        assertThat(rejected.getClientsList())
+                .singleElement()
+                .satisfies(client -> assertThat(client.getReason())
+                        .isEqualTo("the traffic policy of " + CLUSTER.namespace() + "/shop, version 2: too slow"));
 
         XdsRolloutRequest other = publish("bank", "timeout: 1s");
         reply(proxy, null);

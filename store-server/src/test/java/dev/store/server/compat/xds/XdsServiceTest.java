@@ -49,7 +49,8 @@ class XdsServiceTest extends OneNode {
         TestCluster.await("no NACK is listed", () -> refused().isEmpty());
         client.disconnect();
         TestCluster.await(
-                "the client is no longer listed", () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
+                "the client is no longer listed",
+                () -> xds().listClients(ListXdsClientsRequest.getDefaultInstance())
                         .getClientsList()
                         .isEmpty());
     }

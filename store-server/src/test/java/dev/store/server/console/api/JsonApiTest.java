@@ -126,10 +126,11 @@ class JsonApiTest extends OneNode {
     void theOpenApiDocumentHasEveryMethodAndNoDanglingReference() throws Exception {
         JsonNode document = api.get("openapi.json").json();
 
-        assertThat(ApiMethods.onClassPath().all()).hasSizeGreaterThan(50).allSatisfy(method -> assertThat(
-                        document.get("paths").fieldNames())
-                .toIterable()
-                .anyMatch(path -> path.endsWith("/" + method.path())));
+        assertThat(ApiMethods.onClassPath().all())
+                .hasSizeGreaterThan(50)
+                .allSatisfy(method -> assertThat(document.get("paths").fieldNames())
+                        .toIterable()
+                        .anyMatch(path -> path.endsWith("/" + method.path())));
         assertThat(document.findValuesAsText("$ref"))
                 .isNotEmpty()
                 .noneMatch(reference -> document.at(reference.substring(1)).isMissingNode());

@@ -71,8 +71,9 @@ class LoginThrottleTest {
         if (slowed == null) {
             return 0;
         }
-        assertThat(slowed).isInstanceOfSatisfying(StoreException.class, error -> assertThat(error.code())
-                .isEqualTo(ErrorCode.LOGIN_SLOWED));
+        assertThat(slowed)
+                .isInstanceOfSatisfying(
+                        StoreException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.LOGIN_SLOWED));
         return Long.parseLong(((StoreException) slowed).details().getOrDefault("retry_after_ms", "0"));
     }
 }

@@ -40,14 +40,16 @@ abstract class HttpPortFixture {
         ClientSettings settings = new ClientSettings(
                 ANY, ANY, 10, 10, Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(5));
         grpc = new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open());
-        routes = new HttpPort(grpc, () -> false).add((routes, store) -> routes.add(
-                        "/ping", (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
-                .add(
-                        "/length",
-                        (context, request) -> HttpResponse.of(request.aggregate()
-                                .thenApply(
-                                        whole -> HttpResponse.of(whole.content().length() + " bytes"))))
-                .add("/who", (context, request) -> HttpResponse.of(store.clientAddress(context) + ";")));
+        routes = new HttpPort(grpc, () -> false)
+                .add((routes, store) -> routes.add(
+                                "/ping",
+                                (context, request) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT, "pong"))
+                        .add(
+                                "/length",
+                                (context, request) -> HttpResponse.of(request.aggregate()
+                                        .thenApply(whole ->
+                                                HttpResponse.of(whole.content().length() + " bytes"))))
+                        .add("/who", (context, request) -> HttpResponse.of(store.clientAddress(context) + ";")));
         server = new LazyHttpServer(routes);
         port = HandoverPort.open(ANY, null, server.handover(), loops.group());
     }

@@ -50,8 +50,10 @@ class MemoryBudgetTest {
         budget.refresh();
         budget.refresh();
         assertThat(budget.problems()).containsExactly("memory for things: 90 of 100 MiB");
-        assertThat(lines.list).singleElement().satisfies(line -> assertThat(line.getFormattedMessage())
-                .startsWith("memory for things: 90 of 100 MiB"));
+        assertThat(lines.list)
+                .singleElement()
+                .satisfies(
+                        line -> assertThat(line.getFormattedMessage()).startsWith("memory for things: 90 of 100 MiB"));
 
         held = 10 * MIB;
         budget.refresh();

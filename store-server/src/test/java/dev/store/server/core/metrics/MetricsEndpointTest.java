@@ -103,8 +103,9 @@ class MetricsEndpointTest extends OneNode {
                     .map(MatchResult::group)
                     .distinct()
                     .toList();
-            assertThat(names).hasSizeGreaterThan(10).allSatisfy(name -> assertThat(known)
-                    .contains(name));
+            assertThat(names)
+                    .hasSizeGreaterThan(10)
+                    .allSatisfy(name -> assertThat(known).contains(name));
         }
     }
 }

@@ -117,9 +117,11 @@ class EncryptedClusterTest {
     private static Status asMember(@Nullable X509Bundle certificate) throws Exception {
         ManagedChannel channel = dial(certificate);
         try {
-            return catchThrowableOfType(StatusRuntimeException.class, () -> MemberGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(Duration.ofSeconds(20))
-                            .standing(StandingRequest.getDefaultInstance()))
+            return catchThrowableOfType(
+                            StatusRuntimeException.class,
+                            () -> MemberGrpc.newBlockingStub(channel)
+                                    .withDeadlineAfter(Duration.ofSeconds(20))
+                                    .standing(StandingRequest.getDefaultInstance()))
                     .getStatus();
         } finally {
             channel.shutdownNow();
@@ -189,8 +191,9 @@ class EncryptedClusterTest {
                 synchronized (log) {
                     return log.list.stream()
                                     .filter(line -> line.getMessage().endsWith("over a link"))
-                                    .filter(line -> cluster.nodes().stream().anyMatch(node -> line.getFormattedMessage()
-                                            .contains(node.raftEndpoint())))
+                                    .filter(line -> cluster.nodes().stream()
+                                            .anyMatch(node ->
+                                                    line.getFormattedMessage().contains(node.raftEndpoint())))
                                     .count()
                             >= 2;
                 }
@@ -198,8 +201,9 @@ class EncryptedClusterTest {
 
             long revision = put(channel);
 
-            TestCluster.await("the write everywhere", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.revision() >= revision));
+            TestCluster.await(
+                    "the write everywhere",
+                    () -> cluster.nodes().stream().allMatch(node -> node.revision() >= revision));
         } finally {
             channel.shutdownNow();
             senders.setLevel(null);

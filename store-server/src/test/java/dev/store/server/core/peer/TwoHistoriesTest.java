@@ -48,14 +48,16 @@ class TwoHistoriesTest {
 
             cluster.restart(survivor);
             for (Node node : cluster.nodes()) {
-                TestCluster.await("the report of " + node.name(), () -> node.server()
-                        .replica()
-                        .localCalls()
-                        .status()
-                        .join()
-                        .getProblemsList()
-                        .toString()
-                        .contains("belongs to another history of this cluster"));
+                TestCluster.await(
+                        "the report of " + node.name(),
+                        () -> node.server()
+                                .replica()
+                                .localCalls()
+                                .status()
+                                .join()
+                                .getProblemsList()
+                                .toString()
+                                .contains("belongs to another history of this cluster"));
             }
             put(others.get(0), "third");
             assertThat(readiness(survivor)).contains("[-]history failed", "[-]leader failed");

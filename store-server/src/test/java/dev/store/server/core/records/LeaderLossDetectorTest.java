@@ -39,8 +39,9 @@ class LeaderLossDetectorTest {
         assertThat(ended).isEmpty();
 
         seconds(1);
-        assertThat(ended).singleElement().satisfies(error -> assertThat(error.code())
-                .isEqualTo(ErrorCode.NOT_READY));
+        assertThat(ended)
+                .singleElement()
+                .satisfies(error -> assertThat(error.code()).isEqualTo(ErrorCode.NOT_READY));
 
         // Streams that were opened in the meantime get the same period.
         seconds(9);

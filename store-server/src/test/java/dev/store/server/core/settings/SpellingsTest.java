@@ -58,14 +58,13 @@ class SpellingsTest {
     private static String read(String kind, SettingsSources way) {
         SettingsErrors errors = new SettingsErrors();
         SettingValues values = way.read(CATALOG, errors);
-        String value =
-                switch (kind) {
-                    case "time" -> String.valueOf(values.get(TIME).toMillis());
-                    case "size" -> String.valueOf(values.get(SIZE));
-                    case "address" -> String.valueOf(values.get(ADDRESS));
-                    case "truth" -> String.valueOf(values.get(TRUTH));
-                    default -> String.join(" ", values.get(LIST));
-                };
+        String value = switch (kind) {
+            case "time" -> String.valueOf(values.get(TIME).toMillis());
+            case "size" -> String.valueOf(values.get(SIZE));
+            case "address" -> String.valueOf(values.get(ADDRESS));
+            case "truth" -> String.valueOf(values.get(TRUTH));
+            default -> String.join(" ", values.get(LIST));
+        };
         errors.throwIfAny(SettingsException::new);
         return value;
     }

@@ -91,9 +91,12 @@ class ProxyCertificatesTest {
 
     @Test
     void aCertificateThatHasExpiredIsNotHandedOut() throws IOException {
-        write("old", ca.issue("CN=old", builder -> builder.notBefore(
-                        Instant.now().minus(Duration.ofDays(9)))
-                .notAfter(Instant.now().minus(Duration.ofDays(1)))));
+        write(
+                "old",
+                ca.issue(
+                        "CN=old",
+                        builder -> builder.notBefore(Instant.now().minus(Duration.ofDays(9)))
+                                .notAfter(Instant.now().minus(Duration.ofDays(1)))));
         try (ProxyCertificates certificates = open()) {
             assertThat(certificates.of("old")).isNull();
             assertThat(certificates.problems()).singleElement().asString().contains("old.pem: expired at");

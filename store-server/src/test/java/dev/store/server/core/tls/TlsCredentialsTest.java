@@ -172,8 +172,10 @@ class TlsCredentialsTest {
 
     @Test
     void theWarningAboutAnIntermediateNamesTheFileThatContainsIt() throws Exception {
-        X509Bundle intermediate = ca.issue("CN=between", builder -> builder.setIsCertificateAuthority(true)
-                .notAfter(Instant.now().plus(Duration.ofDays(5))));
+        X509Bundle intermediate = ca.issue(
+                "CN=between",
+                builder -> builder.setIsCertificateAuthority(true)
+                        .notAfter(Instant.now().plus(Duration.ofDays(5))));
         X509Bundle own =
                 n1().ecp256().notAfter(Instant.now().plus(Duration.ofDays(80))).buildIssuedBy(intermediate);
         ca.write("n1", own);
@@ -243,8 +245,9 @@ class TlsCredentialsTest {
     @Test
     void onlyCurrentCasAreTrustedAndExpiryIsIgnoredAfterTheHandshake() throws Exception {
         Instant now = Instant.now();
-        X509Bundle old = ca.issue("CN=old", builder -> builder.notBefore(now.minus(Duration.ofDays(9)))
-                .notAfter(now.minus(Duration.ofDays(2))));
+        X509Bundle old = ca.issue(
+                "CN=old",
+                builder -> builder.notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
         X509Bundle stranger = new TestCa(Files.createDirectory(directory.resolve("other")), "ca")
                 .issue("CN=stranger", builder -> builder);
 

@@ -203,8 +203,9 @@ class TlsProvidersTest {
         settings.put("tls.client-certificates", "require");
         TestCa namesake = new TestCa(Files.createDirectory(directory.resolve("other")), "ca");
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        X509Bundle expired = ca.issue("CN=alice", builder -> builder.notBefore(yesterday.minusSeconds(1))
-                .notAfter(yesterday));
+        X509Bundle expired = ca.issue(
+                "CN=alice",
+                builder -> builder.notBefore(yesterday.minusSeconds(1)).notAfter(yesterday));
         try (EchoPort port = new EchoPort(settings)) {
             assertRefused(port, null, "requires a trusted client certificate", "client certificate");
             assertRefused(port, expired, "certificate", "NotAfter");

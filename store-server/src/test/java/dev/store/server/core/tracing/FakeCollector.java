@@ -68,8 +68,9 @@ final class FakeCollector implements AutoCloseable {
                             .findFirst()
                             .orElseThrow()
                             .getStringValue();
-                    resource.getScopeSpansList().forEach(scope -> scope.getSpansList()
-                            .forEach(span -> spans.add(new Received(member, span))));
+                    resource.getScopeSpansList()
+                            .forEach(scope ->
+                                    scope.getSpansList().forEach(span -> spans.add(new Received(member, span))));
                 });
         byte[] response = ExportTraceServiceResponse.getDefaultInstance().toByteArray();
         exchange.getResponseHeaders().set("Content-Type", "application/x-protobuf");

@@ -115,8 +115,10 @@ class AccessServiceTest extends OneSecuredNode {
         access().revokeToken(RevokeTokenRequest.newBuilder().setName(name()).build());
 
         assertRefused(ErrorCode.UNAUTHENTICATED, () -> put(made.getSecret(), name()));
-        assertRefused(ErrorCode.TOKEN_NOT_FOUND, () -> access().revokeToken(
-                        RevokeTokenRequest.newBuilder().setName(name()).build()));
+        assertRefused(
+                ErrorCode.TOKEN_NOT_FOUND,
+                () -> access().revokeToken(
+                                RevokeTokenRequest.newBuilder().setName(name()).build()));
     }
 
     @Test
@@ -181,8 +183,11 @@ class AccessServiceTest extends OneSecuredNode {
                         .setUser(name())
                         .setPassword("another password")
                         .build());
-        assertRefused(ErrorCode.INVALID_ARGUMENT, () -> access("")
-                .changePassword(change.toBuilder().setNewPassword("short").build()));
+        assertRefused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> access("")
+                        .changePassword(
+                                change.toBuilder().setNewPassword("short").build()));
     }
 
     @Test
@@ -237,30 +242,44 @@ class AccessServiceTest extends OneSecuredNode {
         assertRefused(ErrorCode.USER_EXISTS, () -> access().changeUser(user(name())));
         assertRefused(ErrorCode.ROLE_NOT_FOUND, () -> access().changeUser(user(name() + "2", "no-such-role")));
         assertRefused(ErrorCode.INVALID_ARGUMENT, () -> access().changeUser(user("no spaces")));
-        assertRefused(ErrorCode.INVALID_ARGUMENT, () -> access().changeUser(
-                        user(name() + "3").toBuilder().setPassword("short").build()));
-        assertRefused(ErrorCode.USER_NOT_FOUND, () -> access().changeUser(
-                        ChangeUserRequest.newBuilder().setName("nobody").build()));
+        assertRefused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> access().changeUser(user(name() + "3").toBuilder()
+                        .setPassword("short")
+                        .build()));
+        assertRefused(
+                ErrorCode.USER_NOT_FOUND,
+                () -> access().changeUser(
+                                ChangeUserRequest.newBuilder().setName("nobody").build()));
         assertRefused(ErrorCode.ROLE_EXISTS, () -> access().changeRole(role("reader")));
-        assertRefused(ErrorCode.ROLE_EXISTS, () -> access().deleteRole(
-                        DeleteRoleRequest.newBuilder().setName("administrator").build()));
-        assertRefused(ErrorCode.TOO_LARGE, () -> access().changeRole(ChangeRoleRequest.newBuilder()
-                .setName(name())
-                .setCreate(true)
-                .addAllAddGrants(IntStream.rangeClosed(0, Limits.GRANTS_PER_ROLE)
-                        .mapToObj(i -> keys("k" + i))
-                        .toList())
-                .build()));
+        assertRefused(
+                ErrorCode.ROLE_EXISTS,
+                () -> access().deleteRole(DeleteRoleRequest.newBuilder()
+                        .setName("administrator")
+                        .build()));
+        assertRefused(
+                ErrorCode.TOO_LARGE,
+                () -> access().changeRole(ChangeRoleRequest.newBuilder()
+                        .setName(name())
+                        .setCreate(true)
+                        .addAllAddGrants(IntStream.rangeClosed(0, Limits.GRANTS_PER_ROLE)
+                                .mapToObj(i -> keys("k" + i))
+                                .toList())
+                        .build()));
     }
 
     @Test
     void theLastAdministratorCannotRemoveItself() {
-        assertRefused(ErrorCode.LAST_ADMINISTRATOR, () -> access().deleteUser(
-                        DeleteUserRequest.newBuilder().setName("root").build()));
-        assertRefused(ErrorCode.LAST_ADMINISTRATOR, () -> access().changeUser(ChangeUserRequest.newBuilder()
-                .setName("root")
-                .addRemoveRoles("administrator")
-                .build()));
+        assertRefused(
+                ErrorCode.LAST_ADMINISTRATOR,
+                () -> access().deleteUser(
+                                DeleteUserRequest.newBuilder().setName("root").build()));
+        assertRefused(
+                ErrorCode.LAST_ADMINISTRATOR,
+                () -> access().changeUser(ChangeUserRequest.newBuilder()
+                        .setName("root")
+                        .addRemoveRoles("administrator")
+                        .build()));
     }
 
     @Test
@@ -284,8 +303,10 @@ class AccessServiceTest extends OneSecuredNode {
         assertThat(refused.getReason()).contains("write of keys \"x\"…");
         assertThat(access().checkAccess(request.clone().setPrincipal(name()).build()))
                 .isEqualTo(allowed);
-        assertRefused(ErrorCode.PERMISSION_DENIED, () -> access(token)
-                .checkAccess(request.clone().setPrincipal("root").build()));
+        assertRefused(
+                ErrorCode.PERMISSION_DENIED,
+                () -> access(token)
+                        .checkAccess(request.clone().setPrincipal("root").build()));
     }
 
     @Test
@@ -296,8 +317,9 @@ class AccessServiceTest extends OneSecuredNode {
         assertRefused(
                 ErrorCode.PERMISSION_DENIED, () -> access(token).listUsers(ListUsersRequest.getDefaultInstance()));
         assertRefused(ErrorCode.PERMISSION_DENIED, () -> access(token).changeUser(user("eve", "administrator")));
-        assertRefused(ErrorCode.PERMISSION_DENIED, () -> access(token)
-                .setAccessMode(SetAccessModeRequest.getDefaultInstance()));
+        assertRefused(
+                ErrorCode.PERMISSION_DENIED,
+                () -> access(token).setAccessMode(SetAccessModeRequest.getDefaultInstance()));
         assertThat(access().accessStatus(AccessStatusRequest.getDefaultInstance())
                         .getRefused())
                 .isPositive();

@@ -80,10 +80,12 @@ class IdentityProvidersTest {
                     .addAddRoles(user.equals("root") ? "administrator" : "writer")
                     .build());
         }
-        TestCluster.await("the keys of Kubernetes", () -> !administrator
-                .whoAmI(WhoAmIRequest.getDefaultInstance())
-                .getRolesList()
-                .isEmpty());
+        TestCluster.await(
+                "the keys of Kubernetes",
+                () -> !administrator
+                        .whoAmI(WhoAmIRequest.getDefaultInstance())
+                        .getRolesList()
+                        .isEmpty());
         administrator.setAccessMode(SetAccessModeRequest.newBuilder()
                 .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                 .build());

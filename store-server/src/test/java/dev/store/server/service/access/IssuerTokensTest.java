@@ -149,8 +149,9 @@ class IssuerTokensTest {
             assertRefused(tokens, rotated, "no matching key");
             nanos.addAndGet(Duration.ofSeconds(11).toNanos());
             assertThatThrownBy(() -> tokens.verify(rotated))
-                    .isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.code())
-                            .isEqualTo(ErrorCode.NOT_READY));
+                    .isInstanceOfSatisfying(
+                            StoreException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.NOT_READY));
 
             assertThat(tokens.verify(rotated)).isNotNull();
             assertThat(fetched).hasValue(2);
@@ -189,8 +190,9 @@ class IssuerTokensTest {
         String token = token(key, claims -> {});
 
         assertThatThrownBy(() -> tokens(file.toString()).verify(token))
-                .isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.code())
-                        .isEqualTo(ErrorCode.NOT_READY));
+                .isInstanceOfSatisfying(
+                        StoreException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.NOT_READY));
     }
 
     @Test

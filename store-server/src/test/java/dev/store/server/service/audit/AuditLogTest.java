@@ -115,9 +115,10 @@ class AuditLogTest {
         assertThat(directory.resolve("audit.json.1")).hasContent("third..");
         assertThat(directory.resolve("audit.json.2")).hasContent("second.");
         try (Stream<Path> files = Files.list(directory)) {
-            assertThat(files).hasSize(3).allSatisfy(kept -> assertThat(
-                            PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
-                    .isEqualTo("rw-------"));
+            assertThat(files)
+                    .hasSize(3)
+                    .allSatisfy(kept -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
+                            .isEqualTo("rw-------"));
         }
     }
 
@@ -159,8 +160,9 @@ class AuditLogTest {
             }
             log.add(act("bob"));
 
-            assertThat(log.problem()).hasValueSatisfying(problem -> assertThat(problem)
-                    .contains(2 * AuditLog.QUEUE + " lines were lost"));
+            assertThat(log.problem())
+                    .hasValueSatisfying(
+                            problem -> assertThat(problem).contains(2 * AuditLog.QUEUE + " lines were lost"));
         }
     }
 

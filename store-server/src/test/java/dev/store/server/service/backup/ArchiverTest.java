@@ -50,8 +50,12 @@ class ArchiverTest {
 
     private List<String> verifiedWindows() throws IOException {
         List<String> windows = new ArrayList<>();
-        var unused = backup.backups().verify("store", Moment.parse("latest"), result -> result.windows()
-                .forEach(window -> windows.add(window.fromRevision() + "-" + window.toRevision())));
+        var unused = backup.backups()
+                .verify(
+                        "store",
+                        Moment.parse("latest"),
+                        result -> result.windows()
+                                .forEach(window -> windows.add(window.fromRevision() + "-" + window.toRevision())));
         return windows;
     }
 

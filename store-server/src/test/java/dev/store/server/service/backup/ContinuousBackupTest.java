@@ -238,11 +238,13 @@ class ContinuousBackupTest {
     }
 
     private static void awaitNote(TestCluster.Node node, String text) {
-        TestCluster.await(text, () -> node.maintenance()
-                .status(StatusRequest.getDefaultInstance())
-                .getProblemsList()
-                .toString()
-                .contains(text));
+        TestCluster.await(
+                text,
+                () -> node.maintenance()
+                        .status(StatusRequest.getDefaultInstance())
+                        .getProblemsList()
+                        .toString()
+                        .contains(text));
     }
 
     @Test

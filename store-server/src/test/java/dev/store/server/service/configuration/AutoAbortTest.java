@@ -81,8 +81,11 @@ class AutoAbortTest {
         String failure = "bad " + version;
         try (WireSubscriber subscriber = subscribe(node, id)) {
             subscriber.acknowledge(ENTRY, version, failure);
-            TestCluster.await("the rejection by " + id, () -> config(node).receipts(receipts).getReceiptsList().stream()
-                    .anyMatch(receipt -> receipt.getInstance().getId().equals(id) && shown.test(receipt.getFailure())));
+            TestCluster.await(
+                    "the rejection by " + id,
+                    () -> config(node).receipts(receipts).getReceiptsList().stream()
+                            .anyMatch(receipt ->
+                                    receipt.getInstance().getId().equals(id) && shown.test(receipt.getFailure())));
         }
     }
 

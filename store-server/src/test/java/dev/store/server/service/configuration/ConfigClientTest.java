@@ -198,8 +198,11 @@ class ConfigClientTest {
                             "cannot take " + change.version().text());
                 })) {
             subscriber.begun().join();
-            TestCluster.await("the failure", () -> config.receipts("g/a").join().subscribers().stream()
-                    .anyMatch(receipt -> receipt.failure().contains("cannot take 1") && receipt.running() == 0));
+            TestCluster.await(
+                    "the failure",
+                    () -> config.receipts("g/a").join().subscribers().stream()
+                            .anyMatch(
+                                    receipt -> receipt.failure().contains("cannot take 1") && receipt.running() == 0));
         }
     }
 
@@ -226,8 +229,9 @@ class ConfigClientTest {
                 assertThat(received.get(i - 1)).isEqualTo(i + " NEXT " + i);
             }
             var receipts = config.awaitReceipts("g/a", Duration.ofSeconds(30)).join();
-            assertThat(receipts.subscribers()).singleElement().satisfies(receipt -> assertThat(receipt.running())
-                    .isEqualTo(last));
+            assertThat(receipts.subscribers())
+                    .singleElement()
+                    .satisfies(receipt -> assertThat(receipt.running()).isEqualTo(last));
         }
     }
 

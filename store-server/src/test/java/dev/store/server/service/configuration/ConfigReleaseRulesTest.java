@@ -39,9 +39,9 @@ class ConfigReleaseRulesTest extends OneConfigNode {
         assertThat(json).hasMessageContaining("line 2").hasMessageContaining("well-formed json");
         refused(
                 ErrorCode.CONTENT_MALFORMED,
-                () -> publish(
-                        node,
-                        text(entry("a"), "").setContent(ByteString.copyFrom(new byte[] {'o', 'k', (byte) 0xff}))));
+                () -> publish(node, text(entry("a"), "").setContent(ByteString.copyFrom(new byte[] {
+                    'o', 'k', (byte) 0xff
+                }))));
         refused(ErrorCode.CONFIG_NOT_FOUND, () -> get(node, entry("a")));
     }
 
@@ -75,9 +75,12 @@ class ConfigReleaseRulesTest extends OneConfigNode {
                 .deleteSchema(
                         ConfigDeleteSchemaRequest.newBuilder().setGroup(group).build());
         publish(node, text(entry("a"), "free again"));
-        refused(ErrorCode.SCHEMA_NOT_FOUND, () -> config(node)
-                .deleteSchema(
-                        ConfigDeleteSchemaRequest.newBuilder().setGroup(group).build()));
+        refused(
+                ErrorCode.SCHEMA_NOT_FOUND,
+                () -> config(node)
+                        .deleteSchema(ConfigDeleteSchemaRequest.newBuilder()
+                                .setGroup(group)
+                                .build()));
     }
 
     @Test
@@ -91,8 +94,9 @@ class ConfigReleaseRulesTest extends OneConfigNode {
 
         refused(ErrorCode.SCHEMA_VIOLATED, () -> config(node).setSchema(request));
         var tried = config(node).setSchema(request.toBuilder().setDryRun(true).build());
-        assertThat(tried.getViolationsList()).singleElement().satisfies(violation -> assertThat(violation.getPath())
-                .isEqualTo("/port"));
+        assertThat(tried.getViolationsList())
+                .singleElement()
+                .satisfies(violation -> assertThat(violation.getPath()).isEqualTo("/port"));
         publish(node, typed(entry("a"), ConfigType.CONFIG_TYPE_JSON, "{\"port\":\"y\"}"));
         config(node).setSchema(request.toBuilder().setForce(true).build());
         refused(
@@ -112,11 +116,13 @@ class ConfigReleaseRulesTest extends OneConfigNode {
             "{\"pattern\":\"(\"}",
             "{\"minimum\":\"one\"}"
         }) {
-            var error = refused(ErrorCode.SCHEMA_MALFORMED, () -> config(node)
-                    .setSchema(ConfigSetSchemaRequest.newBuilder()
-                            .setGroup(group)
-                            .setSchema(ByteString.copyFromUtf8(schema))
-                            .build()));
+            var error = refused(
+                    ErrorCode.SCHEMA_MALFORMED,
+                    () -> config(node)
+                            .setSchema(ConfigSetSchemaRequest.newBuilder()
+                                    .setGroup(group)
+                                    .setSchema(ByteString.copyFromUtf8(schema))
+                                    .build()));
             assertThat(error).as(schema).hasMessageContaining("expected: ");
         }
         publish(node, text(entry("a"), "still free"));
@@ -165,10 +171,12 @@ class ConfigReleaseRulesTest extends OneConfigNode {
         assertThat(content(node, entry("a"))).isEqualTo("new");
         assertThat(get(node, entry("a")).getGray()).isFalse();
         publish(node, text(entry("a"), "after"));
-        refused(ErrorCode.GRAY_NOT_FOUND, () -> config(node)
-                .promoteGray(ConfigEndGrayRequest.newBuilder()
-                        .setKey(key(entry("a")))
-                        .build()));
+        refused(
+                ErrorCode.GRAY_NOT_FOUND,
+                () -> config(node)
+                        .promoteGray(ConfigEndGrayRequest.newBuilder()
+                                .setKey(key(entry("a")))
+                                .build()));
     }
 
     @Test

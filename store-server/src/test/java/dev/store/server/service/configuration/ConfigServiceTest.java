@@ -208,10 +208,12 @@ class ConfigServiceTest extends OneConfigNode {
         assertThat(deleted.getOutcomes(0).getPreviousVersion()).isEqualTo(1);
 
         refused(ErrorCode.CONFIG_NOT_FOUND, () -> get(node, entry("a")));
-        refused(ErrorCode.CONFIG_NOT_FOUND, () -> config(node)
-                .delete(ConfigDeleteRequest.newBuilder()
-                        .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry("a"))))
-                        .build()));
+        refused(
+                ErrorCode.CONFIG_NOT_FOUND,
+                () -> config(node)
+                        .delete(ConfigDeleteRequest.newBuilder()
+                                .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry("a"))))
+                                .build()));
         assertThat(contentOf(node, entry("a"), 1)).isEqualTo("1");
 
         publish(node, text(entry("a"), "again").setExpectedVersion(0));
@@ -257,11 +259,13 @@ class ConfigServiceTest extends OneConfigNode {
         }
 
         assertThat(history(entry("a"))).extracting(ConfigEntry::getVersion).containsExactly(5L, 4L);
-        var gone = refused(ErrorCode.VERSION_NOT_FOUND, () -> config(node)
-                .rollback(ConfigRollbackRequest.newBuilder()
-                        .setKey(key(entry("a")))
-                        .setToVersion(3)
-                        .build()));
+        var gone = refused(
+                ErrorCode.VERSION_NOT_FOUND,
+                () -> config(node)
+                        .rollback(ConfigRollbackRequest.newBuilder()
+                                .setKey(key(entry("a")))
+                                .setToVersion(3)
+                                .build()));
         assertThat(gone).hasMessageContaining("version: 3").hasMessageContaining("4 to 5");
         assertThat(gone.details()).containsEntry("first_kept", "4");
         assertThat(content(node, entry("a"))).isEqualTo("v5");
@@ -301,10 +305,12 @@ class ConfigServiceTest extends OneConfigNode {
         assertThat(tried.getOutcomes(1).getDiff()).contains("--- /dev/null", "+new");
         assertThat(content(node, entry("a"))).isEqualTo("one\n");
         refused(ErrorCode.CONFIG_NOT_FOUND, () -> get(node, entry("b")));
-        refused(ErrorCode.VERSION_CONFLICT, () -> config(node)
-                .publish(release(text(entry("a"), "x").setExpectedVersion(7)).toBuilder()
-                        .setDryRun(true)
-                        .build()));
+        refused(
+                ErrorCode.VERSION_CONFLICT,
+                () -> config(node)
+                        .publish(release(text(entry("a"), "x").setExpectedVersion(7)).toBuilder()
+                                .setDryRun(true)
+                                .build()));
     }
 
     @Test
@@ -325,10 +331,12 @@ class ConfigServiceTest extends OneConfigNode {
         refused(
                 ErrorCode.INVALID_ARGUMENT,
                 () -> publish(node, text(entry("a"), "x").setExpectedVersion(-1)));
-        refused(ErrorCode.INVALID_ARGUMENT, () -> config(node)
-                .publish(release(text(entry("a"), "x")).toBuilder()
-                        .setNamespace("No Such")
-                        .build()));
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> config(node)
+                        .publish(release(text(entry("a"), "x")).toBuilder()
+                                .setNamespace("No Such")
+                                .build()));
         for (ConfigGrayRule.Builder rule : new ConfigGrayRule.Builder[] {
             ConfigGrayRule.newBuilder(),
             ConfigGrayRule.newBuilder().setPercent(101),
@@ -336,17 +344,21 @@ class ConfigServiceTest extends OneConfigNode {
             ConfigGrayRule.newBuilder().addCidrs("example.com/8"),
             ConfigGrayRule.newBuilder().addInstances("")
         }) {
-            refused(ErrorCode.INVALID_ARGUMENT, () -> config(node)
-                    .startGray(ConfigStartGrayRequest.newBuilder()
-                            .setDraft(text(entry("a"), "x"))
-                            .setRule(rule)
-                            .build()));
+            refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    () -> config(node)
+                            .startGray(ConfigStartGrayRequest.newBuilder()
+                                    .setDraft(text(entry("a"), "x"))
+                                    .setRule(rule)
+                                    .build()));
         }
-        refused(ErrorCode.INVALID_ARGUMENT, () -> config(node)
-                .setRetention(ConfigSetRetentionRequest.newBuilder()
-                        .setGroup(group)
-                        .setRetention(ConfigRetention.newBuilder().setMaxVersions(-1))
-                        .build()));
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> config(node)
+                        .setRetention(ConfigSetRetentionRequest.newBuilder()
+                                .setGroup(group)
+                                .setRetention(ConfigRetention.newBuilder().setMaxVersions(-1))
+                                .build()));
         refused(ErrorCode.CONFIG_NOT_FOUND, () -> get(node, entry("a")));
     }
 

@@ -201,8 +201,10 @@ class ConfigSubscribeTest {
             two.acknowledge("g/a", 2, "cannot\u0099parse" + "!".repeat(2_000));
 
             Node viaNode = cluster.nodes().get(2);
-            TestCluster.await("both acknowledgements", () -> receipts(viaNode).getReceiptsList().stream()
-                    .allMatch(receipt -> receipt.getAcknowledgedAtMs() > 0));
+            TestCluster.await(
+                    "both acknowledgements",
+                    () -> receipts(viaNode).getReceiptsList().stream()
+                            .allMatch(receipt -> receipt.getAcknowledgedAtMs() > 0));
             assertThat(receipts(viaNode).getReceiptsList())
                     .extracting(
                             receipt -> receipt.getInstance().getId(),

@@ -177,12 +177,14 @@ class DeletedEntriesTest extends OneNode {
         sweepAfterDays(91);
         assertThat(history(ENTRY)).containsExactly(4L);
         assertThat(listWithDeleted()).containsExactly("a", "kept");
-        assertThat(refused(ErrorCode.VERSION_NOT_FOUND, () -> config(node)
-                                .get(ConfigGetRequest.newBuilder()
-                                        .setNamespace(namespace)
-                                        .setKey(key(ENTRY))
-                                        .setVersion(2)
-                                        .build()))
+        assertThat(refused(
+                                ErrorCode.VERSION_NOT_FOUND,
+                                () -> config(node)
+                                        .get(ConfigGetRequest.newBuilder()
+                                                .setNamespace(namespace)
+                                                .setKey(key(ENTRY))
+                                                .setVersion(2)
+                                                .build()))
                         .details())
                 .containsEntry("first_kept", "4");
     }
@@ -243,8 +245,9 @@ class DeletedEntriesTest extends OneNode {
         ConfigPurgeResponse plan = config(node).purge(purge().setDryRun(true).build());
         assertThat(List.of(plan.getVersions(), plan.getLastVersion())).containsOnly(2L);
         publishAndDelete(ENTRY);
-        refused(ErrorCode.VERSION_CONFLICT, () -> config(node)
-                .purge(purge().setExpectedVersion(2).build()));
+        refused(
+                ErrorCode.VERSION_CONFLICT,
+                () -> config(node).purge(purge().setExpectedVersion(2).build()));
 
         quota(Quota.newBuilder().setBytes(1));
         ConfigPurgeResponse purged = config(node).purge(purge().build());

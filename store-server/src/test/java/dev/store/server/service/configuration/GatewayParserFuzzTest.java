@@ -62,9 +62,11 @@ class GatewayParserFuzzTest {
 
     private void readAndResolve(String text) {
         GatewaySpec spec = parser.read("edge", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(text));
-        assertThat(EffectiveRoute.of(spec)).isNotEmpty().allSatisfy(route -> assertThat(
-                        route.resolve("default", service -> null).routes())
-                .isNotEmpty());
+        assertThat(EffectiveRoute.of(spec))
+                .isNotEmpty()
+                .allSatisfy(route -> assertThat(
+                                route.resolve("default", service -> null).routes())
+                        .isNotEmpty());
     }
 
     @Test

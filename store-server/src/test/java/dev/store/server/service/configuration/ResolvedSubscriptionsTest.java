@@ -198,11 +198,13 @@ class ResolvedSubscriptionsTest {
         access.role("app", grant(AccessAction.ACCESS_ACTION_READ), grant(AccessAction.ACCESS_ACTION_REVEAL));
         ConfigEntry granted = subscriber.change(2).getEntry();
         assertThat(granted.getContent().toStringUtf8()).isEqualTo("v: 1");
-        TestCluster.await("the audit line", () -> audit().lines()
-                .anyMatch(line -> line.contains("token:app")
-                        && line.contains("Config/Subscribe")
-                        && line.contains("\"reveal\"")
-                        && line.contains("\"db\"")));
+        TestCluster.await(
+                "the audit line",
+                () -> audit().lines()
+                        .anyMatch(line -> line.contains("token:app")
+                                && line.contains("Config/Subscribe")
+                                && line.contains("\"reveal\"")
+                                && line.contains("\"db\"")));
 
         access.role("app", grant(AccessAction.ACCESS_ACTION_READ));
         publish(secret("p/db", "v: 2"));
@@ -336,10 +338,12 @@ class ResolvedSubscriptionsTest {
             publish(plain("x/" + entry, "v: s" + step + reference));
             if (step % 4 == 3) {
                 ConfigEntry expected = fresh("x/0", "i");
-                subscribers.forEach(subscriber -> TestCluster.await("the state after a burst", () -> subscriber
-                        .change(subscriber.changes().size())
-                        .getEntry()
-                        .equals(expected)));
+                subscribers.forEach(subscriber -> TestCluster.await(
+                        "the state after a burst",
+                        () -> subscriber
+                                .change(subscriber.changes().size())
+                                .getEntry()
+                                .equals(expected)));
             }
         }
     }

@@ -141,9 +141,11 @@ class ResolvingClientTest {
 
             store.config().abortGray(db).join();
             TestCluster.await("the end of the error", () -> live.unresolved(app).isEmpty());
-            TestCluster.await("a clean status", () -> store.config().receipts(app).join().subscribers().stream()
-                    .anyMatch(
-                            status -> status.running() == 1 && status.failure().isEmpty()));
+            TestCluster.await(
+                    "a clean status",
+                    () -> store.config().receipts(app).join().subscribers().stream()
+                            .anyMatch(status ->
+                                    status.running() == 1 && status.failure().isEmpty()));
         }
     }
 
@@ -164,8 +166,10 @@ class ResolvingClientTest {
             second.begun().join();
             awaitRunning(db, 1);
             publish(yaml(db, "{v: 2, w: bad}"));
-            TestCluster.await("the rejection", () -> store.config().receipts(db).join().subscribers().stream()
-                    .anyMatch(status -> !status.failure().isEmpty()));
+            TestCluster.await(
+                    "the rejection",
+                    () -> store.config().receipts(db).join().subscribers().stream()
+                            .anyMatch(status -> !status.failure().isEmpty()));
 
             assertThat(store.config().receipts(db).join().subscribers())
                     .singleElement()

@@ -94,8 +94,10 @@ class DiscoveryFailoverTest {
                         && cluster.leader().server() != null);
         long since = every(cluster.leader(), "s").getInstances(0).getSinceMs();
         Node leader = cluster.leader();
-        TestCluster.await("the expiry record on all members", () -> cluster.nodes().stream()
-                .allMatch(node -> every(node, "s").getInstances(0).getSinceMs() == since));
+        TestCluster.await(
+                "the expiry record on all members",
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> every(node, "s").getInstances(0).getSinceMs() == since));
         long stoppedAt = System.nanoTime();
         leader.stop();
         TestCluster.await("another leader", () -> {
@@ -134,8 +136,9 @@ class DiscoveryFailoverTest {
 
         TestCluster.await("protected", () -> every(cluster.node(0), "s").getProtected());
         // The control instance has a longer delay. Once it is removed, the others are overdue too.
-        TestCluster.await("the control removed", () -> ids(every(cluster.node(0), "control"))
-                .equals(List.of("h/2")));
+        TestCluster.await(
+                "the control removed",
+                () -> ids(every(cluster.node(0), "control")).equals(List.of("h/2")));
 
         assertThat(every(cluster.node(0), "s").getInstancesList())
                 .hasSize(4)

@@ -153,8 +153,10 @@ class ServiceChannelTest {
             calls.clear();
             hangs = "hung";
             // On a busy machine, a call can time out before it arrives, so the instance may see fewer than five.
-            TestCluster.await("the ejection", () -> IntStream.range(0, 12)
-                    .allMatch(i -> call(channel, Duration.ofSeconds(1)).isOk()));
+            TestCluster.await(
+                    "the ejection",
+                    () -> IntStream.range(0, 12)
+                            .allMatch(i -> call(channel, Duration.ofSeconds(1)).isOk()));
             assertThat(calls.get("hung")).isBetween(1, 5);
             assertThat(spread(channel, 60)).doesNotContainKey("hung");
         } finally {

@@ -326,8 +326,10 @@ class LocksTest {
                         .setLeaseId(held.getLeaseId())
                         .build());
 
-        TestCluster.await("the lease is gone", () -> cluster.leader().server().replica().leases().stream()
-                .noneMatch(lease -> lease.id() == held.getLeaseId()));
+        TestCluster.await(
+                "the lease is gone",
+                () -> cluster.leader().server().replica().leases().stream()
+                        .noneMatch(lease -> lease.id() == held.getLeaseId()));
     }
 
     @Test

@@ -86,13 +86,17 @@ class WaitQueueTest {
             }
             each.remove();
         }
-        assertThat(view.<List<Long>>read(LOCK, queue -> queue.holders(100).stream()
-                        .map(QueueEntry::token)
-                        .toList()))
+        assertThat(view.<List<Long>>read(
+                        LOCK,
+                        queue -> queue.holders(100).stream()
+                                .map(QueueEntry::token)
+                                .toList()))
                 .isEqualTo(served);
-        assertThat(view.<List<Long>>read(LOCK, queue -> queue.waiters(100).stream()
-                        .map(QueueEntry::token)
-                        .toList()))
+        assertThat(view.<List<Long>>read(
+                        LOCK,
+                        queue -> queue.waiters(100).stream()
+                                .map(QueueEntry::token)
+                                .toList()))
                 .isEqualTo(entries.keySet().stream()
                         .filter(token -> !served.contains(token))
                         .toList());
@@ -102,12 +106,11 @@ class WaitQueueTest {
     private static List<Long> served(Map<Long, LockQueue> entries) {
         List<Long> served = new ArrayList<>();
         for (var entry : entries.entrySet()) {
-            boolean room =
-                    switch (entry.getValue().kind()) {
-                        case SEMAPHORE -> served.size() < entry.getValue().permits();
-                        case EXCLUSIVE -> served.isEmpty();
-                        case SHARED -> served.stream().allMatch(token -> LockQueue.SHARED.equals(entries.get(token)));
-                    };
+            boolean room = switch (entry.getValue().kind()) {
+                case SEMAPHORE -> served.size() < entry.getValue().permits();
+                case EXCLUSIVE -> served.isEmpty();
+                case SHARED -> served.stream().allMatch(token -> LockQueue.SHARED.equals(entries.get(token)));
+            };
             if (!room) {
                 break;
             }

@@ -111,10 +111,12 @@ class CopiedGroupsTest extends TwoRegions {
                                 .build()));
         writes.forEach(
                 write -> assertThat(refused(ErrorCode.READ_ONLY_COPY, write)).hasMessageContaining("region us"));
-        refused(ErrorCode.READ_ONLY_COPY, () -> NamespacesGrpc.newBlockingStub(eu.channel())
-                .delete(DeleteNamespaceRequest.newBuilder()
-                        .setNamespace(namespace)
-                        .build()));
+        refused(
+                ErrorCode.READ_ONLY_COPY,
+                () -> NamespacesGrpc.newBlockingStub(eu.channel())
+                        .delete(DeleteNamespaceRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build()));
 
         ConfigPlanResponse plan = eu.config()
                 .plan(ConfigPlanRequest.newBuilder()
@@ -387,8 +389,12 @@ class CopiedGroupsTest extends TwoRegions {
         us.register("pay", "1", "10.2.0.1");
         await("the instance", () -> !eu.copied(us, "pay").isEmpty());
         assertThat(eu.entries()).isEmpty();
-        refused(ErrorCode.LINK_FAILED, () -> eu.regions()
-                .import_(eu.importRequest(us, groups("shared")).setReplace(true).build()));
+        refused(
+                ErrorCode.LINK_FAILED,
+                () -> eu.regions()
+                        .import_(eu.importRequest(us, groups("shared"))
+                                .setReplace(true)
+                                .build()));
         eu.regions().pause(pause.setPaused(false).build());
         eu.awaitCurrent(us);
         assertThat(eu.entries()).containsOnlyKeys("shared/a");

@@ -205,8 +205,12 @@ class CopiedServicesTest extends TwoRegions {
                         .setNamespace(eu.namespace)
                         .setQuota(Quota.newBuilder().setKeys(keys))
                         .build());
-        TestCluster.awaitServed("the usage", () -> eu.regions()
-                .import_(eu.importRequest(us, services("none")).setDryRun(true).build()));
+        TestCluster.awaitServed(
+                "the usage",
+                () -> eu.regions()
+                        .import_(eu.importRequest(us, services("none"))
+                                .setDryRun(true)
+                                .build()));
     }
 
     @Test
@@ -221,8 +225,9 @@ class CopiedServicesTest extends TwoRegions {
                         .hasMessageContaining(cause));
         for (RegionSelection.Builder bad :
                 List.of(services(), services("a*b"), services("a/b"), groups("g*"), groups("store.traffic"))) {
-            refused(ErrorCode.INVALID_ARGUMENT, () -> eu.regions()
-                    .import_(eu.importRequest(us, bad).build()));
+            refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    () -> eu.regions().import_(eu.importRequest(us, bad).build()));
         }
         assertThat(refused(
                         ErrorCode.LINK_FAILED,
@@ -240,9 +245,11 @@ class CopiedServicesTest extends TwoRegions {
                 .build()
                 .start();
         try {
-            assertThat(refused(ErrorCode.LINK_FAILED, () -> eu.regions()
-                            .setLink(Region.link("ap", "127.0.0.1:" + older.getPort())
-                                    .build())))
+            assertThat(refused(
+                            ErrorCode.LINK_FAILED,
+                            () -> eu.regions()
+                                    .setLink(Region.link("ap", "127.0.0.1:" + older.getPort())
+                                            .build())))
                     .hasMessageContaining("upgrade it first");
         } finally {
             older.shutdownNow();

@@ -113,13 +113,17 @@ class LinkFailuresTest {
                     eu.regions().setLink(Region.link("us").setDryRun(true).build());
             assertThat(plan.getDifferences().getDeletedList()).containsExactly("default: shared/a");
             assertThat(plan.getDifferences().getEmptiedServices()).isOne();
-            refused(ErrorCode.REGION_NOT_FOUND, () -> eu.regions()
-                    .setLink(Region.link("us")
-                            .setAccept(true)
-                            .addNamespaces("typo")
-                            .build()));
-            refused(ErrorCode.INVALID_ARGUMENT, () -> eu.regions()
-                    .setLink(Region.link("us").addNamespaces("default").build()));
+            refused(
+                    ErrorCode.REGION_NOT_FOUND,
+                    () -> eu.regions()
+                            .setLink(Region.link("us")
+                                    .setAccept(true)
+                                    .addNamespaces("typo")
+                                    .build()));
+            refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    () -> eu.regions()
+                            .setLink(Region.link("us").addNamespaces("default").build()));
             assertCopyIsWhole(us, eu);
 
             eu.regions()
@@ -196,8 +200,12 @@ class LinkFailuresTest {
             eu.publish("local/a", "a: 1");
             us.door.hang(false);
 
-            refused(ErrorCode.LINK_FAILED, () -> eu.regions()
-                    .removeLink(RemoveLinkRequest.newBuilder().setRegion("us").build()));
+            refused(
+                    ErrorCode.LINK_FAILED,
+                    () -> eu.regions()
+                            .removeLink(RemoveLinkRequest.newBuilder()
+                                    .setRegion("us")
+                                    .build()));
             RemoveLinkRequest dryRun = RemoveLinkRequest.newBuilder()
                     .setRegion("us")
                     .setDryRun(true)

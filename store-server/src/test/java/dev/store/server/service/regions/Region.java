@@ -247,8 +247,9 @@ final class Region implements AutoCloseable {
     }
 
     void awaitCalled(String service, String... addresses) {
-        TestCluster.await(service + " at " + List.of(addresses), () -> addresses(query(service))
-                .equals(List.of(addresses)));
+        TestCluster.await(
+                service + " at " + List.of(addresses),
+                () -> addresses(query(service)).equals(List.of(addresses)));
     }
 
     ConfigPublishRequest.Builder publication(ConfigDraft.Builder... drafts) {
@@ -287,8 +288,9 @@ final class Region implements AutoCloseable {
                         .build())
                 .getEntriesList()
                 .stream()
-                .collect(Collectors.toMap(entry -> PlanSource.name(entry.getKey()), entry -> entry.getContent()
-                        .toStringUtf8()));
+                .collect(Collectors.toMap(
+                        entry -> PlanSource.name(entry.getKey()),
+                        entry -> entry.getContent().toStringUtf8()));
     }
 
     @Override

@@ -66,8 +66,10 @@ class RegionFailoverTest extends TwoRegions {
             await("the failover", () -> pick(balancer).equals("10.2.0.1"));
             us.report("pay", "2", true);
             us.deregister("pay", "1");
-            await("the change in the target", () -> Objects.requireNonNull(balancer.state()).instances().stream()
-                    .noneMatch(one -> one.address().equals("10.2.0.1")));
+            await(
+                    "the change in the target",
+                    () -> Objects.requireNonNull(balancer.state()).instances().stream()
+                            .noneMatch(one -> one.address().equals("10.2.0.1")));
             assertThat(pick(balancer)).isEqualTo("10.2.0.2");
             assertThat(eu.addresses(eu.query("pay").setEvery(true))).containsExactly("10.1.0.1");
 

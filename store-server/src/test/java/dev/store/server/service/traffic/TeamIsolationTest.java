@@ -166,12 +166,13 @@ class TeamIsolationTest extends OneNode {
                 .setKind(AccessKind.ACCESS_KIND_SERVICES)
                 .addActions(AccessAction.ACCESS_ACTION_READ)
                 .build();
-        Stream<Grant> own = Stream.of(entries).map(entry -> read.toBuilder()
-                .setNamespace(home)
-                .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
-                .addActions(AccessAction.ACCESS_ACTION_WRITE)
-                .setNames(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8(entry)))
-                .build());
+        Stream<Grant> own = Stream.of(entries)
+                .map(entry -> read.toBuilder()
+                        .setNamespace(home)
+                        .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
+                        .addActions(AccessAction.ACCESS_ACTION_WRITE)
+                        .setNames(KeySelector.newBuilder().setKey(ByteString.copyFromUtf8(entry)))
+                        .build());
         String id = namespace + name;
         return new Team(
                 access.role(id, Stream.concat(Stream.of(read), own).toArray(Grant[]::new))

@@ -169,10 +169,13 @@ class KubernetesIT {
                                 .statusCode()
                         == 410);
         // kube-apiserver announces a compaction just before it asks for it.
-        Await.until(Duration.ofMinutes(1), Duration.ofSeconds(3), "the compaction in Store", () -> store.shell(
-                        "bin/store get /registry/configmaps/compaction/old --rev " + old)
-                .output()
-                .contains("compaction revision"));
+        Await.until(
+                Duration.ofMinutes(1),
+                Duration.ofSeconds(3),
+                "the compaction in Store",
+                () -> store.shell("bin/store get /registry/configmaps/compaction/old --rev " + old)
+                        .output()
+                        .contains("compaction revision"));
     }
 
     @Test

@@ -131,10 +131,14 @@ class PrometheusIT {
             running.awaitPrinted("Server is ready to receive web requests");
             String api = "http://127.0.0.1:" + port + "/api/v1/";
 
-            Await.until(Await.TIMEOUT, "three ready members", () -> found(READY, api + "query?query=store_ready")
-                    .equals(List.of("1", "1", "1")));
-            Await.until(Await.TIMEOUT, "the evaluation of all rules", () -> !found(HEALTH, api + "rules")
-                    .contains("unknown"));
+            Await.until(
+                    Await.TIMEOUT,
+                    "three ready members",
+                    () -> found(READY, api + "query?query=store_ready").equals(List.of("1", "1", "1")));
+            Await.until(
+                    Await.TIMEOUT,
+                    "the evaluation of all rules",
+                    () -> !found(HEALTH, api + "rules").contains("unknown"));
 
             assertThat(found(HEALTH, api + "rules")).hasSizeGreaterThan(10).containsOnly("ok");
         }

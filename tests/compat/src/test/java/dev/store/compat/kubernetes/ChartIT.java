@@ -123,10 +123,12 @@ class ChartIT {
             plane.kubelet().start(release.namespace(), "store-" + ordinal, "10.34.0." + (ordinal + 1), "a");
         }
 
-        Manifest status = Await.value(Await.TIMEOUT, "three healthy pods", () -> Optional.of(
-                        release.read("apis/policy/v1", "poddisruptionbudgets/store")
+        Manifest status = Await.value(
+                Await.TIMEOUT,
+                "three healthy pods",
+                () -> Optional.of(release.read("apis/policy/v1", "poddisruptionbudgets/store")
                                 .at("status"))
-                .filter(budget -> budget.text("currentHealthy").equals("3")));
+                        .filter(budget -> budget.text("currentHealthy").equals("3")));
         assertThat(status.text("disruptionsAllowed")).isEqualTo("1");
     }
 
@@ -230,9 +232,11 @@ class ChartIT {
     private static String call(String method, String body, String... headers) {
         List<String> flags = new ArrayList<>(List.of("-H", "Content-Type: application/json", "-d", body));
         Stream.of(headers).forEach(header -> flags.addAll(List.of("-H", header)));
-        return Await.value(Await.TIMEOUT, method, () -> Optional.of(
-                        release.member(0).request("/api/v1/" + method, flags.toArray(String[]::new)))
-                .filter(response -> !response.endsWith("HTTP 503")));
+        return Await.value(
+                Await.TIMEOUT,
+                method,
+                () -> Optional.of(release.member(0).request("/api/v1/" + method, flags.toArray(String[]::new)))
+                        .filter(response -> !response.endsWith("HTTP 503")));
     }
 
     /** Defines a kind of the Prometheus Operator, without its schema. */

@@ -155,13 +155,12 @@ final class SyncFixture implements AutoCloseable {
 
     /** The API path of a collection or object in the namespace, such as {@code services/web}. */
     String path(String resource) {
-        String group =
-                switch (resource.replaceFirst("[/?].*", "")) {
-                    case "endpointslices" -> "/apis/discovery.k8s.io/v1";
-                    case "serviceentries" -> "/apis/networking.istio.io/v1";
-                    case "ingresses" -> "/apis/networking.k8s.io/v1";
-                    default -> "/api/v1";
-                };
+        String group = switch (resource.replaceFirst("[/?].*", "")) {
+            case "endpointslices" -> "/apis/discovery.k8s.io/v1";
+            case "serviceentries" -> "/apis/networking.istio.io/v1";
+            case "ingresses" -> "/apis/networking.k8s.io/v1";
+            default -> "/api/v1";
+        };
         return group + "/namespaces/" + namespace + "/" + resource;
     }
 
@@ -265,9 +264,10 @@ final class SyncFixture implements AutoCloseable {
                 JsonObject conditions = endpoint.getAsJsonObject("conditions");
                 if (conditions.get("ready").getAsBoolean()
                         || conditions.get("serving").getAsBoolean()) {
-                    objects(slice, "ports").forEach(port -> targets.getOrDefault(
-                                    port.get("name").getAsString(), new TreeSet<>())
-                            .add(endpoint.get("addresses").getAsString() + ":" + port.get("port")));
+                    objects(slice, "ports")
+                            .forEach(port -> targets.getOrDefault(
+                                            port.get("name").getAsString(), new TreeSet<>())
+                                    .add(endpoint.get("addresses").getAsString() + ":" + port.get("port")));
                 }
             }
         }

@@ -465,9 +465,10 @@ class MigrationIT extends RerunCases {
 
             target.delete("/types/0/child");
             target.delete("/types/1/child");
-            Await.until(Await.TIMEOUT, "the expiry", () -> target.read(prefix)
-                    .keySet()
-                    .equals(Set.of("/types", "/types/2")));
+            Await.until(
+                    Await.TIMEOUT,
+                    "the expiry",
+                    () -> target.read(prefix).keySet().equals(Set.of("/types", "/types/2")));
         }
     }
 

@@ -159,8 +159,10 @@ class GatewayIT {
         try (SSLSocket open = gateway.connect(https, "shop.test")) {
             Certificate renewed = issue("renewed", "shop.test", "marker").getCertificate();
 
-            gateway.envoy().await("the renewed certificate", () -> presented(https, "shop.test")
-                    .equals(renewed));
+            gateway.envoy()
+                    .await(
+                            "the renewed certificate",
+                            () -> presented(https, "shop.test").equals(renewed));
 
             open.getOutputStream().write("GET / HTTP/1.1\r\nhost: shop.test\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             assertThat(RawHttp.read(RawHttp.reader(open)).headers())

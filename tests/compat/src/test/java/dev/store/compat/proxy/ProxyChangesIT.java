@@ -145,9 +145,11 @@ class ProxyChangesIT {
                                 .getAccepted()
                         == 2);
         for (EnvoyProcess envoy : List.of(edge, chat)) {
-            envoy.await("the end of draining", () -> envoy.admin("/stats?filter=listener_manager.total.*ing$")
-                    .lines()
-                    .allMatch(line -> line.endsWith(": 0")));
+            envoy.await(
+                    "the end of draining",
+                    () -> envoy.admin("/stats?filter=listener_manager.total.*ing$")
+                            .lines()
+                            .allMatch(line -> line.endsWith(": 0")));
         }
     }
 
@@ -335,8 +337,9 @@ class ProxyChangesIT {
     void aRenewalThatLacksAHostIsReportedAndNotServed() throws Exception {
         X509Bundle wrong = issue("b.shop.test");
         try {
-            edge.await("a problem", () -> mesh.store(0, "status || true")
-                    .contains("shop.pem: is not valid for a.shop.test"));
+            edge.await(
+                    "a problem",
+                    () -> mesh.store(0, "status || true").contains("shop.pem: is not valid for a.shop.test"));
             try (SSLSocket socket = connect(HTTPS)) {
                 assertThat(socket.getSession().getPeerCertificates()).doesNotContain(wrong.getCertificate());
             }

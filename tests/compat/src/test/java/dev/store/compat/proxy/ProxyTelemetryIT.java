@@ -151,10 +151,13 @@ class ProxyTelemetryIT {
 
     /** Waits for the JSON line that contains a text. */
     private static Map<String, Object> line(Supplier<String> log, String text) {
-        String line = Await.value(Duration.ofMinutes(1), "a line with " + text, () -> log.get()
-                .lines()
-                .filter(each -> each.contains(text) && each.endsWith("}"))
-                .findFirst());
+        String line = Await.value(
+                Duration.ofMinutes(1),
+                "a line with " + text,
+                () -> log.get()
+                        .lines()
+                        .filter(each -> each.contains(text) && each.endsWith("}"))
+                        .findFirst());
         return new Gson().fromJson(line, new TypeToken<Map<String, Object>>() {});
     }
 
@@ -200,8 +203,10 @@ class ProxyTelemetryIT {
                 .containsEntry("protocol", "TCP")
                 .containsEntry("caller", "cart")
                 .containsEntry("observed", "denied");
-        cart.await("the caller's record", () -> records("protocol", "TCP").stream()
-                .anyMatch(entry -> "telemetry/stock.eu/redis".equals(entry.get("target"))));
+        cart.await(
+                "the caller's record",
+                () -> records("protocol", "TCP").stream()
+                        .anyMatch(entry -> "telemetry/stock.eu/redis".equals(entry.get("target"))));
     }
 
     @Test
@@ -307,11 +312,12 @@ class ProxyTelemetryIT {
                 ListXdsClientsRequest.newBuilder().setRefused(true).build();
 
         try (EnvoyProcess envoy = mesh.envoy("cart", flags)) {
-            envoy.await("the rejection", () -> XdsGrpc.newBlockingStub(
-                            mesh.cluster().channel())
-                    .listClients(refused)
-                    .toString()
-                    .contains("missing/a.log"));
+            envoy.await(
+                    "the rejection",
+                    () -> XdsGrpc.newBlockingStub(mesh.cluster().channel())
+                            .listClients(refused)
+                            .toString()
+                            .contains("missing/a.log"));
         }
     }
 }

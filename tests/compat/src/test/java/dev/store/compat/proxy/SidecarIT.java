@@ -95,8 +95,10 @@ class SidecarIT {
     @BeforeEach
     void requireMutualTls() {
         apply(MUTUAL);
-        vault.await("calls with mutual TLS", () -> Stream.of(TELLER, VAULT)
-                .allMatch(caller -> caller.call("GET", "/") == 200 && caller.reachesRedis()));
+        vault.await(
+                "calls with mutual TLS",
+                () -> Stream.of(TELLER, VAULT)
+                        .allMatch(caller -> caller.call("GET", "/") == 200 && caller.reachesRedis()));
     }
 
     @AfterEach

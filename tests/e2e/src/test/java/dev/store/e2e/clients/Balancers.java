@@ -34,9 +34,11 @@ public final class Balancers implements AutoCloseable {
                 return instances.isDone();
             });
             instances.result();
-            pickers.put(driver.toString(), () -> Optional.of(driver.send("pick", instances.id(), 1))
-                    .filter(Request::succeeded)
-                    .map(Request::result));
+            pickers.put(
+                    driver.toString(),
+                    () -> Optional.of(driver.send("pick", instances.id(), 1))
+                            .filter(Request::succeeded)
+                            .map(Request::result));
         }
         return pickers;
     }

@@ -189,9 +189,10 @@ class ClientScenariosIT {
         String encoded =
                 Base64.getEncoder().withoutPadding().encodeToString("correct-horse".getBytes(StandardCharsets.UTF_8));
         try (Stream<Path> files = Files.walk(bed.caches(name))) {
-            files.filter(Files::isRegularFile).forEach(file -> assertThat(file)
-                    .content(StandardCharsets.ISO_8859_1)
-                    .doesNotContain("correct-horse", encoded));
+            files.filter(Files::isRegularFile)
+                    .forEach(file -> assertThat(file)
+                            .content(StandardCharsets.ISO_8859_1)
+                            .doesNotContain("correct-horse", encoded));
         }
     }
 
@@ -223,9 +224,10 @@ class ClientScenariosIT {
         List<Request> waiting = new ArrayList<>(bed.send("campaign", name, "CLIENT", LONG_TTL.toMillis()));
         List<Long> tokens = new ArrayList<>();
         while (!waiting.isEmpty()) {
-            Request leader = Await.value(Request.TIMEOUT, "a leader", () -> waiting.stream()
-                    .filter(Request::isDone)
-                    .findAny());
+            Request leader = Await.value(
+                    Request.TIMEOUT,
+                    "a leader",
+                    () -> waiting.stream().filter(Request::isDone).findAny());
             waiting.remove(leader);
             tokens.add(leader.number());
             observers.forEach(observer -> observer.awaitLatest("leader " + leader.driver()));

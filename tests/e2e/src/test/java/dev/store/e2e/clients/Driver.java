@@ -54,20 +54,17 @@ final class Driver {
                 "PYTHONPATH=python/src exec \"$@\" \"$(python/environment newest)\" -B python/tests/driver.py \"$0\"";
         String go = "go build -C go -race -o \"$0\" ./internal/driver && exec \"$@\" \"$0\"";
         String java = "exec \"$@\" \"$0\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + JavaDriver.class.getName();
-        List<String> script =
-                switch (name) {
-                    case "java" ->
-                        List.of(
-                                java,
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString());
-                    case "python" -> List.of(python, "blocking");
-                    case "asyncio" -> List.of(python, "asyncio");
-                    case "go" -> List.of(go, directory.resolve("go-driver").toString());
-                    default ->
-                        throw new IllegalArgumentException(
-                                "client: " + name + " (expected: java, python, asyncio or go)");
-                };
+        List<String> script = switch (name) {
+            case "java" ->
+                List.of(
+                        java,
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            case "python" -> List.of(python, "blocking");
+            case "asyncio" -> List.of(python, "asyncio");
+            case "go" -> List.of(go, directory.resolve("go-driver").toString());
+            default ->
+                throw new IllegalArgumentException("client: " + name + " (expected: java, python, asyncio or go)");
+        };
         return Stream.of(List.of("bash", "-c"), script, launcher)
                 .flatMap(List::stream)
                 .toList();

@@ -83,8 +83,9 @@ class InstallIT {
             assertThat(server.machine().path("/var/backups/store")).isDirectoryContaining("glob:**.snapshot");
         }
         // Only the members that handled an administrative request have written to the audit log.
-        assertThat(servers).anySatisfy(server -> assertThat(server.machine().path("/var/log/store/audit.log"))
-                .isNotEmptyFile());
+        assertThat(servers)
+                .anySatisfy(server -> assertThat(server.machine().path("/var/log/store/audit.log"))
+                        .isNotEmptyFile());
     }
 
     /** Starts the S3 server, and writes the file with its access key, as the reader does. */

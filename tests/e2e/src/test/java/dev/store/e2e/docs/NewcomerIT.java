@@ -171,8 +171,10 @@ class NewcomerIT {
         assertThat(got.output()).contains("before-the-kill");
         StoreCommand.Result again = store.run("put", "greeting", "after-the-kill", "--timeout", "30s");
         assertThat(again.exitCode()).as(again.output()).isZero();
-        Await.until(WAIT, "the put after the kill on the watcher's screen", () -> read(screen)
-                .contains("after-the-kill"));
+        Await.until(
+                WAIT,
+                "the put after the kill on the watcher's screen",
+                () -> read(screen).contains("after-the-kill"));
         assertThat(read(screen)).contains("before-the-kill");
 
         StoreCommand.Result restarted = cluster(store, "restart", "1");

@@ -89,9 +89,11 @@ class RegionsGuideIT {
     private static void runAsCommented(StoreCommand store, String command) {
         if (command.startsWith("store service resolve")) {
             assertThat(addresses(command)).as(command).isNotEmpty();
-            Await.until(Await.TIMEOUT, COMMAND_INTERVAL, command, () -> addresses(
-                            store.shell(command).output())
-                    .equals(addresses(command)));
+            Await.until(
+                    Await.TIMEOUT,
+                    COMMAND_INTERVAL,
+                    command,
+                    () -> addresses(store.shell(command).output()).equals(addresses(command)));
         } else {
             assertThat(run(store, command)).contains(command.startsWith("store config get") ? "limit: 100" : "");
         }

@@ -54,8 +54,11 @@ class SnippetsDocTest {
             }
         }
 
-        assertThat(in("java")).hasSizeGreaterThan(10).allSatisfy(snippet -> assertThat(sources.toString())
-                .contains(snippet.squeezed().replace("\"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420\"", "endpoints")));
+        assertThat(in("java"))
+                .hasSizeGreaterThan(10)
+                .allSatisfy(snippet -> assertThat(sources.toString())
+                        .contains(snippet.squeezed()
+                                .replace("\"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420\"", "endpoints")));
     }
 
     /** The sample application is built against the Maven repository directory by {@code ApplicationIT}. */
@@ -67,10 +70,13 @@ class SnippetsDocTest {
         String sample = Files.readString(root.resolve("tests/repository/src/test/projects/application/pom.xml"));
         String expected = Snippet.squeezed(sample).replace("<version>@project.version@</version>", "");
 
-        assertThat(in("xml")).isNotEmpty().allSatisfy(snippet -> assertThat(
-                        snippet.squeezed().replace(version.group(), "").split("</?dependencies>|(?<=</dependency>)"))
-                .as("%s", snippet)
-                .allSatisfy(part -> assertThat(expected).contains(part)));
+        assertThat(in("xml"))
+                .isNotEmpty()
+                .allSatisfy(snippet -> assertThat(snippet.squeezed()
+                                .replace(version.group(), "")
+                                .split("</?dependencies>|(?<=</dependency>)"))
+                        .as("%s", snippet)
+                        .allSatisfy(part -> assertThat(expected).contains(part)));
         assertThat(MarkdownTable.lines("docs/guides/java-client.md"))
                 .anyMatch(line -> line.contains("\"dev.store:store-bom:" + version.group(1) + "\""));
     }

@@ -72,8 +72,10 @@ class AdapterSwitchesIT {
 
             Files.writeString(config, defaults);
             assertThat(restart("on.log")).content().contains(" dev.store.server.compat.");
-            Await.until(Await.TIMEOUT, "the stored value", () -> request(without, "GET", "/v1/kv/kept?raw", "")
-                    .equals("200 value"));
+            Await.until(
+                    Await.TIMEOUT,
+                    "the stored value",
+                    () -> request(without, "GET", "/v1/kv/kept?raw", "").equals("200 value"));
         } finally {
             store(with, "cluster destroy --yes");
         }
@@ -95,8 +97,10 @@ class AdapterSwitchesIT {
         assertThat(shell(without, "bin/store traffic apply -f shop.yaml --wait").output())
                 .contains("set adapters.xds");
         assertThat(store(with, "traffic apply -f shop.yaml --wait -o json")).contains("no_clients");
-        Await.until(Await.TIMEOUT, "a list without silent members", () -> !store(with, "xds clients")
-                .contains("node1"));
+        Await.until(
+                Await.TIMEOUT,
+                "a list without silent members",
+                () -> !store(with, "xds clients").contains("node1"));
     }
 
     /** The check fails by its TTL, so no Consul request makes a member examine the session. */
@@ -111,8 +115,10 @@ class AdapterSwitchesIT {
             return request(with, "PUT", "/v1/session/create", "{\"Checks\":[\"service:web\"]}")
                     .startsWith("200");
         });
-        Await.until(Await.TIMEOUT, "the invalidation", () -> request(with, "GET", "/v1/session/list", "")
-                .equals("200 []"));
+        Await.until(
+                Await.TIMEOUT,
+                "the invalidation",
+                () -> request(with, "GET", "/v1/session/list", "").equals("200 []"));
     }
 
     /** Restarts the first node, and returns the log of the classes that it loads. */

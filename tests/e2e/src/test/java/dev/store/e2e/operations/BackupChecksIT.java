@@ -56,9 +56,11 @@ class BackupChecksIT {
     }
 
     private String awaitOutput(String command, String expected) {
-        return Await.value(Await.TIMEOUT, expected, () -> Optional.of(
-                        cluster.command(directory).run(command).output())
-                .filter(output -> output.contains(expected)));
+        return Await.value(
+                Await.TIMEOUT,
+                expected,
+                () -> Optional.of(cluster.command(directory).run(command).output())
+                        .filter(output -> output.contains(expected)));
     }
 
     private List<Path> objects() throws IOException {
@@ -143,8 +145,9 @@ class BackupChecksIT {
         List<Node> restored = cluster.followers();
         restore(restored.get(0));
         Await.value(
-                Await.TIMEOUT, "the refusal", () -> Optional.of(restored.get(0).logTail(50))
-                        .filter(log -> log.contains("another history")));
+                Await.TIMEOUT,
+                "the refusal",
+                () -> Optional.of(restored.get(0).logTail(50)).filter(log -> log.contains("another history")));
         restore(restored.get(1));
 
         for (Node node : restored) {

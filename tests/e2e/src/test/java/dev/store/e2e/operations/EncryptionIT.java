@@ -85,8 +85,12 @@ class EncryptionIT {
     }
 
     private static void awaitTaken(Cluster cluster, int times) {
-        Await.until(Await.TIMEOUT, "all members to reload their certificates", () -> cluster.nodes().stream()
-                .allMatch(node -> node.logTail(Integer.MAX_VALUE).split("certificates reloaded", -1).length > times));
+        Await.until(
+                Await.TIMEOUT,
+                "all members to reload their certificates",
+                () -> cluster.nodes().stream()
+                        .allMatch(node ->
+                                node.logTail(Integer.MAX_VALUE).split("certificates reloaded", -1).length > times));
     }
 
     private static X509Bundle authority(String name) throws Exception {

@@ -87,9 +87,10 @@ class ExecCanariesIT {
         Files.delete(directory.resolve("crash"));
         exec("--cache-dir,cache,--timeout,1m");
         awaitLog("good bad good");
-        Await.until(WAIT, "the rejection", () -> store.run("config receipts app/a.env")
-                .output()
-                .contains("was rejected by i-1"));
+        Await.until(
+                WAIT,
+                "the rejection",
+                () -> store.run("config receipts app/a.env").output().contains("was rejected by i-1"));
         assertThat(store.succeed("config gray promote app/a.env")).contains("was rejected by i-1", "promoted");
     }
 
@@ -104,9 +105,10 @@ class ExecCanariesIT {
 
         store.succeed("config gray start vault/mode bad --percent 100");
 
-        Await.until(WAIT, "the second rejection", () -> store.run("config receipts vault/mode -o json")
-                .output()
-                .contains("has been rejected already"));
+        Await.until(
+                WAIT,
+                "the second rejection",
+                () -> store.run("config receipts vault/mode -o json").output().contains("has been rejected already"));
         awaitLog("good good bad good");
     }
 

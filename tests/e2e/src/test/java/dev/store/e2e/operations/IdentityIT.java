@@ -106,11 +106,17 @@ class IdentityIT {
         replaced.start();
         third.start();
 
-        Await.until(Await.TIMEOUT, "the problem in the status", () -> third.client().status().getProblemsList().stream()
-                .anyMatch(problem -> problem.contains("\"" + replaced.name() + "\" is not running at its address")));
+        Await.until(
+                Await.TIMEOUT,
+                "the problem in the status",
+                () -> third.client().status().getProblemsList().stream()
+                        .anyMatch(problem ->
+                                problem.contains("\"" + replaced.name() + "\" is not running at its address")));
         // On a busy machine, the deadline can pass before the member's error arrives.
         Await.until(
-                Await.TIMEOUT, "the error that there is no leader", () -> assertThatThrownBy(() -> get(third.client()))
+                Await.TIMEOUT,
+                "the error that there is no leader",
+                () -> assertThatThrownBy(() -> get(third.client()))
                         .message()
                         .containsAnyOf("no leader", "DEADLINE_EXCEEDED")
                         .actual()
@@ -132,8 +138,10 @@ class IdentityIT {
 
             original.kill();
             copy.start();
-            Await.until(Await.TIMEOUT, "the copy to serve as the member", () -> get(copy.client())
-                    .equals("after"));
+            Await.until(
+                    Await.TIMEOUT,
+                    "the copy to serve as the member",
+                    () -> get(copy.client()).equals("after"));
             isRefusedBeside(copy, original);
         }
         original.start();

@@ -308,9 +308,11 @@ class PartialRestoreIT {
     private String restoreWithoutSelection() {
         long revision = cluster.revision();
         String setting = " --set backup.target=" + target;
-        Await.value(Await.TIMEOUT, "a backup of revision " + revision, () -> Optional.of(
-                        cluster.command(directory).shell("bin/store backup list -o json" + setting))
-                .filter(list -> list.output().contains("\"to_revision\":" + revision + ",")));
+        Await.value(
+                Await.TIMEOUT,
+                "a backup of revision " + revision,
+                () -> Optional.of(cluster.command(directory).shell("bin/store backup list -o json" + setting))
+                        .filter(list -> list.output().contains("\"to_revision\":" + revision + ",")));
         return "bin/store backup restore --from staging --at " + revision + setting + " --set secrets.key-file="
                 + directory.resolve("key");
     }

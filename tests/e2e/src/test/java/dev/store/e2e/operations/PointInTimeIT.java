@@ -171,15 +171,18 @@ class PointInTimeIT {
 
     private String awaitBackup() {
         String end = "\"to_revision\":" + cluster.revision() + ",";
-        return Await.value(Await.TIMEOUT, "a backup with " + end, () -> Optional.of(store.run(
-                                "backup",
-                                "list",
-                                "-o",
-                                "json",
-                                "--config",
-                                cluster.node("n1").settingsFile().toString())
-                        .output())
-                .filter(list -> list.contains(end)));
+        return Await.value(
+                Await.TIMEOUT,
+                "a backup with " + end,
+                () -> Optional.of(store.run(
+                                        "backup",
+                                        "list",
+                                        "-o",
+                                        "json",
+                                        "--config",
+                                        cluster.node("n1").settingsFile().toString())
+                                .output())
+                        .filter(list -> list.contains(end)));
     }
 
     private void wipeAll() {

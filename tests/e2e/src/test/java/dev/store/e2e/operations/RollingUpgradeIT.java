@@ -231,8 +231,9 @@ class RollingUpgradeIT {
     }
 
     private void awaitReady() {
-        await("three ready members", () -> cluster.nodes().stream()
-                .allMatch(node -> node.client().isReady()));
+        await(
+                "three ready members",
+                () -> cluster.nodes().stream().allMatch(node -> node.client().isReady()));
         cluster.awaitReady(Await.TIMEOUT);
     }
 

@@ -45,10 +45,12 @@ final class SecuredScrape {
                             "--web.listen-address=" + address)
                     .awaitPrinted("Server is ready to receive web requests");
             for (String query : List.of("count(store_ready) == 3", "up{service=\"scraped\"}")) {
-                Await.until(Await.TIMEOUT, "a result for " + query, () -> store.shell(
-                                "promtool query instant http://" + address + " '" + query + "'")
-                        .output()
-                        .contains("=>"));
+                Await.until(
+                        Await.TIMEOUT,
+                        "a result for " + query,
+                        () -> store.shell("promtool query instant http://" + address + " '" + query + "'")
+                                .output()
+                                .contains("=>"));
             }
         }
     }

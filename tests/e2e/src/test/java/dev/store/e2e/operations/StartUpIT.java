@@ -32,8 +32,9 @@ class StartUpIT {
             long revision = cluster.revision();
             for (int round = 1; round <= ROUNDS; round++) {
                 long term = term(cluster.leader());
-                cluster.nodes().forEach(node -> assertThat(node.terminate(Await.TIMEOUT))
-                        .isZero());
+                cluster.nodes()
+                        .forEach(node ->
+                                assertThat(node.terminate(Await.TIMEOUT)).isZero());
 
                 long start = System.nanoTime();
                 cluster.nodes().forEach(Node::start);

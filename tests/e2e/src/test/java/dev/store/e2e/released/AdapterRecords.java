@@ -72,9 +72,10 @@ final class AdapterRecords {
                     .isEmpty();
         }
         send("PUT", "/v1/agent/check/fail/a?ns=adapters", "");
-        Await.until(Await.TIMEOUT, "the invalidation of the session", () -> get(SESSIONS)
-                .getAsJsonArray()
-                .isEmpty());
+        Await.until(
+                Await.TIMEOUT,
+                "the invalidation of the session",
+                () -> get(SESSIONS).getAsJsonArray().isEmpty());
     }
 
     private JsonElement get(String path) {

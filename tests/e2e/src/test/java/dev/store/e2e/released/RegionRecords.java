@@ -42,16 +42,20 @@ final class RegionRecords {
             store.succeed("region import us --service 'pay*' --group shared" + IN);
             store.succeed("service policy basic --standby-for pay" + IN);
             store.succeed("service policy pay --failover us,service:basic --failover-return 1m" + IN);
-            Await.until(Await.TIMEOUT, "a failover", () -> store.run("service resolve pay" + IN)
-                    .output()
-                    .contains("10.2.0.1"));
+            Await.until(
+                    Await.TIMEOUT,
+                    "a failover",
+                    () -> store.run("service resolve pay" + IN).output().contains("10.2.0.1"));
             store.succeed("region evacuate");
         }
         // Otherwise the leader would write this later, and change the revision that the recorded commands print.
-        Await.until(Duration.ofMinutes(2), "stale copies", () -> !store.run("region status -o json")
-                .output()
-                .toLowerCase(Locale.ROOT)
-                .contains("fresh"));
+        Await.until(
+                Duration.ofMinutes(2),
+                "stale copies",
+                () -> !store.run("region status -o json")
+                        .output()
+                        .toLowerCase(Locale.ROOT)
+                        .contains("fresh"));
         Files.writeString(file(release), "us\n");
     }
 
@@ -63,9 +67,10 @@ final class RegionRecords {
         if (!Files.exists(file(release))) {
             return UnaryOperator.identity();
         }
-        Await.until(Await.TIMEOUT, "both copies to try their source", () -> !store.run("region status -o json")
-                .output()
-                .contains("\"error\":\"\""));
+        Await.until(
+                Await.TIMEOUT,
+                "both copies to try their source",
+                () -> !store.run("region status -o json").output().contains("\"error\":\"\""));
         long now = cluster.revision();
         JsonPrimitive recorded = new JsonPrimitive(now - 2);
         return output -> {

@@ -81,9 +81,10 @@ class ReleaseRecorder {
             "backup", "list", "-o", "json", "--config", node.settingsFile().toString()
         };
         String end = "\"to_revision\":" + revision + ",";
-        Await.until(Await.TIMEOUT, "a backup with " + end, () -> store.run(list)
-                .output()
-                .contains(end));
+        Await.until(
+                Await.TIMEOUT,
+                "a backup with " + end,
+                () -> store.run(list).output().contains(end));
     }
 
     private void recordContexts(Release release, StoreCommand store, Node node) throws IOException {

@@ -182,7 +182,8 @@ public final class AgentRoutes {
                 .thenApplyAsync(
                         found -> {
                             List<InstanceState> all = LazyLists.filter(
-                                    found.instances(), state -> !StoredFields.source(state.getInstance())
+                                    found.instances(),
+                                    state -> !StoredFields.source(state.getInstance())
                                             .equals(StoredFields.CATALOG));
                             List<InstanceState> ownInstances = LazyLists.filter(
                                     all, state -> InstanceIdLookup.isOwn(state, request.callerAddress()));
@@ -222,13 +223,12 @@ public final class AgentRoutes {
      * @param reason one of {@link #STATES}, or a message that says what was not found
      */
     private static ConsulResponse withStatus(ConsulRequest request, JsonNode json, String reason) {
-        int status =
-                switch (reason) {
-                    case "passing" -> 200;
-                    case "warning" -> 429;
-                    case "critical", "maintenance" -> 503;
-                    default -> 404;
-                };
+        int status = switch (reason) {
+            case "passing" -> 200;
+            case "warning" -> 429;
+            case "critical", "maintenance" -> 503;
+            default -> 404;
+        };
         boolean text = request.params().text("format").equals("text")
                 || request.context().request().headers().get("accept", "").startsWith("text/plain");
         return (text ? ConsulResponse.bytes(HttpData.ofUtf8(reason)) : ConsulResponse.json(json))

@@ -81,8 +81,10 @@ public final class CatalogRoutes {
                 route, request.params().text("dc"), request.namespace(), service, passing);
         BlockingQueries.Query query =
                 (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
-                    ConsulResponse response =
-                            list(found, known, () -> FluentIterable.from(sorted(request, onWantedNodes(request, found)))
+                    ConsulResponse response = list(
+                            found,
+                            known,
+                            () -> FluentIterable.from(sorted(request, onWantedNodes(request, found)))
                                     .transform(state -> new ConsulInstanceJson(state, request.datacenter()))
                                     .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
                                     .filter(shown -> !connect || shown.isConnectNative())
@@ -124,25 +126,28 @@ public final class CatalogRoutes {
     private static CompletableFuture<ConsulResponse> all(
             ConsulRequest request, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
         return BlockingQueries.execute(
-                request, ServiceReads.changes(request), (read, known) -> ServiceReads.all(request, read)
-                        .thenApply(found -> render.apply(found, known)));
+                request,
+                ServiceReads.changes(request),
+                (read, known) -> ServiceReads.all(request, read).thenApply(found -> render.apply(found, known)));
     }
 
     /** The names of services, with the tags of their instances. */
     private static CompletableFuture<ConsulResponse> names(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.ROW);
         boolean filtered = request.params().has("filter");
-        return all(request, (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
-                    List<InstanceState> instances = onWantedNodes(request, found);
-                    if (filtered) {
-                        instances = LazyLists.filter(
-                                instances,
-                                state -> filter.test(
-                                        new ConsulInstanceJson(state, request.datacenter()).catalogService()));
-                    }
-                    return ServiceTags.of(request.context(), instances);
-                })
-                .withIndex(found.index(known)));
+        return all(
+                request,
+                (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
+                            List<InstanceState> instances = onWantedNodes(request, found);
+                            if (filtered) {
+                                instances = LazyLists.filter(
+                                        instances,
+                                        state -> filter.test(
+                                                new ConsulInstanceJson(state, request.datacenter()).catalogService()));
+                            }
+                            return ServiceTags.of(request.context(), instances);
+                        })
+                        .withIndex(found.index(known)));
     }
 
     /** The nodes with a record, those with an instance, and the caller's own. Of several with one name, the first counts. */
@@ -170,15 +175,20 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
         return all(
                 request,
-                (found, known) -> list(found, known, () -> FluentIterable.from(
-                                nodes(request, found, node -> node.matchesNodeMeta(request.params())))
-                        .transform(node -> node.json(request.datacenter()))
-                        .filter(filter::test)));
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> FluentIterable.from(nodes(request, found, node -> node.matchesNodeMeta(request.params())))
+                                .transform(node -> node.json(request.datacenter()))
+                                .filter(filter::test)));
     }
 
     private static List<InstanceState> on(ConsulRequest request, ServiceReads.Result found, String node) {
-        return sorted(request, LazyLists.filter(found.instances(), state -> Instances.host(state.getInstance())
-                .equalsIgnoreCase(node)));
+        return sorted(
+                request,
+                LazyLists.filter(
+                        found.instances(),
+                        state -> Instances.host(state.getInstance()).equalsIgnoreCase(node)));
     }
 
     private static @Nullable CatalogNode byNameOrId(ConsulRequest request, ServiceReads.Result found, String name) {
@@ -194,29 +204,34 @@ public final class CatalogRoutes {
     private static CompletableFuture<ConsulResponse> node(ConsulRequest request, boolean list) {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
-        return all(request, (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
-                    CatalogNode node = byNameOrId(request, found, name);
-                    if (node == null) {
-                        return list ? ConsulJson.object().putNull("Node").putNull("Services") : NullNode.getInstance();
-                    }
-                    List<ObjectNode> services = LazyLists.filter(
-                            Lists.transform(
-                                    on(request, found, node.name()),
-                                    state -> new ConsulInstanceJson(state, request.datacenter()).service()),
-                            filter);
-                    ObjectNode json = ConsulJson.object().set("Node", node.json(request.datacenter()));
-                    if (!list) {
-                        json.set(
-                                "Services",
-                                ConsulJson.lazyObject(Lists.transform(services, List::of), service -> true, "ID"));
-                    } else if (services.isEmpty() && !request.params().has("filter")) {
-                        json.putNull("Services");
-                    } else {
-                        json.set("Services", JsonChunks.array(services));
-                    }
-                    return json;
-                })
-                .withIndex(found.index(known)));
+        return all(
+                request,
+                (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
+                            CatalogNode node = byNameOrId(request, found, name);
+                            if (node == null) {
+                                return list
+                                        ? ConsulJson.object().putNull("Node").putNull("Services")
+                                        : NullNode.getInstance();
+                            }
+                            List<ObjectNode> services = LazyLists.filter(
+                                    Lists.transform(
+                                            on(request, found, node.name()),
+                                            state -> new ConsulInstanceJson(state, request.datacenter()).service()),
+                                    filter);
+                            ObjectNode json = ConsulJson.object().set("Node", node.json(request.datacenter()));
+                            if (!list) {
+                                json.set(
+                                        "Services",
+                                        ConsulJson.lazyObject(
+                                                Lists.transform(services, List::of), service -> true, "ID"));
+                            } else if (services.isEmpty() && !request.params().has("filter")) {
+                                json.putNull("Services");
+                            } else {
+                                json.set("Services", JsonChunks.array(services));
+                            }
+                            return json;
+                        })
+                        .withIndex(found.index(known)));
     }
 
     private static List<ObjectNode> checks(
@@ -236,8 +251,9 @@ public final class CatalogRoutes {
         String service = request.name("service name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return BlockingQueries.execute(
-                request, ServiceReads.changesIgnoringCase(request, service), (read, known) -> ServiceReads.one(
-                                request, read, service)
+                request,
+                ServiceReads.changesIgnoringCase(request, service),
+                (read, known) -> ServiceReads.one(request, read, service)
                         .thenApply(found -> list(
                                 found,
                                 known,

@@ -177,8 +177,9 @@ final class CatalogWrites {
      */
     private boolean hasAgent() {
         return name.equals(lookup.host())
-                || lookup.on(name).stream().anyMatch(known -> StoredFields.source(known.registered())
-                        .equals(StoredFields.AGENT));
+                || lookup.on(name).stream()
+                        .anyMatch(
+                                known -> StoredFields.source(known.registered()).equals(StoredFields.AGENT));
     }
 
     private boolean isAlive(CatalogNode node) {

@@ -65,21 +65,20 @@ public final class ConsulFilter implements Predicate<JsonNode> {
         }
 
         Predicate<JsonNode> equalTo(String value, boolean negated) {
-            Predicate<JsonNode> equal =
-                    switch (kind()) {
-                        case STRING -> found -> found.asText("").equals(value);
-                        case INT -> {
-                            long number = number(value);
-                            yield found -> found.asLong() == number;
-                        }
-                        case BOOL -> {
-                            if (!TRUE.contains(value) && !FALSE.contains(value)) {
-                                throw wrongValue(value);
-                            }
-                            yield found -> found.asBoolean() == TRUE.contains(value);
-                        }
-                        case STRUCT, MAP, LIST -> throw wrongOperator("==");
-                    };
+            Predicate<JsonNode> equal = switch (kind()) {
+                case STRING -> found -> found.asText("").equals(value);
+                case INT -> {
+                    long number = number(value);
+                    yield found -> found.asLong() == number;
+                }
+                case BOOL -> {
+                    if (!TRUE.contains(value) && !FALSE.contains(value)) {
+                        throw wrongValue(value);
+                    }
+                    yield found -> found.asBoolean() == TRUE.contains(value);
+                }
+                case STRUCT, MAP, LIST -> throw wrongOperator("==");
+            };
             return match(equal, false, negated);
         }
 
@@ -93,19 +92,17 @@ public final class ConsulFilter implements Predicate<JsonNode> {
 
         /** Whether a list has an element, a map has a key, or a string has a substring. */
         Predicate<JsonNode> contains(String value, boolean negated) {
-            Predicate<JsonNode> has =
-                    switch (kind()) {
-                        case STRING -> found -> found.asText("").contains(value);
-                        case MAP -> found -> found.has(value);
-                        case LIST -> {
-                            if (!FilterType.STRING.equals(types.get(path.size()).element())) {
-                                throw wrongOperator("in");
-                            }
-                            yield found ->
-                                    any(found, element -> element.asText().equals(value));
-                        }
-                        case INT, BOOL, STRUCT -> throw wrongOperator("in");
-                    };
+            Predicate<JsonNode> has = switch (kind()) {
+                case STRING -> found -> found.asText("").contains(value);
+                case MAP -> found -> found.has(value);
+                case LIST -> {
+                    if (!FilterType.STRING.equals(types.get(path.size()).element())) {
+                        throw wrongOperator("in");
+                    }
+                    yield found -> any(found, element -> element.asText().equals(value));
+                }
+                case INT, BOOL, STRUCT -> throw wrongOperator("in");
+            };
             return match(has, false, negated);
         }
 

@@ -56,25 +56,23 @@ record CatalogGet(int position, String kind, String node, String id) {
         Stream<CatalogNode> named = Stream.concat(
                 Stream.ofNullable(CatalogNode.find(services, namespace, node, service -> true)),
                 node.equals(request.callerAddress()) ? Stream.of(CatalogNode.ofHost(node)) : Stream.empty());
-        Stream<ObjectNode> found =
-                switch (kind) {
-                    case NODE ->
-                        (id.isEmpty() ? named : withId(named, services, namespace))
-                                .map(each -> each.json(request.datacenter()));
-                    case SERVICE ->
-                        instances.stream()
-                                .filter(known -> known.registered().getId().equalsIgnoreCase(id))
-                                .map(known -> new ConsulInstanceJson(known.state(), request.datacenter())
-                                        .service()
-                                        .without("Datacenter"));
-                    default ->
-                        Stream.concat(
-                                        named.limit(1).flatMap(known -> known.checks().stream()),
-                                        instances.stream().flatMap(known -> ConsulCheckJson.of(known.state()).stream()))
-                                .filter(check -> ConsulCheckJson.id(check).equalsIgnoreCase(id))
-                                .map(check ->
-                                        check.path("ServiceTags").isEmpty() ? check.putNull("ServiceTags") : check);
-                };
+        Stream<ObjectNode> found = switch (kind) {
+            case NODE ->
+                (id.isEmpty() ? named : withId(named, services, namespace))
+                        .map(each -> each.json(request.datacenter()));
+            case SERVICE ->
+                instances.stream()
+                        .filter(known -> known.registered().getId().equalsIgnoreCase(id))
+                        .map(known -> new ConsulInstanceJson(known.state(), request.datacenter())
+                                .service()
+                                .without("Datacenter"));
+            default ->
+                Stream.concat(
+                                named.limit(1).flatMap(known -> known.checks().stream()),
+                                instances.stream().flatMap(known -> ConsulCheckJson.of(known.state()).stream()))
+                        .filter(check -> ConsulCheckJson.id(check).equalsIgnoreCase(id))
+                        .map(check -> check.path("ServiceTags").isEmpty() ? check.putNull("ServiceTags") : check);
+        };
         return found.findFirst().map(json -> ConsulJson.object().set(kind, json));
     }
 

@@ -81,9 +81,12 @@ final class KeyTxn {
         }
         return request.backend()
                 .requireAllServices(request)
-                .thenCompose(permissions -> request.lockState().withFreshServices(request, () -> catalogGets.stream()
-                        .map(get -> get.find(request))
-                        .toList()))
+                .thenCompose(permissions -> request.lockState()
+                        .withFreshServices(
+                                request,
+                                () -> catalogGets.stream()
+                                        .map(get -> get.find(request))
+                                        .toList()))
                 .thenAccept(found -> {
                     for (int i = 0; i < found.size(); i++) {
                         CatalogGet get = catalogGets.get(i);

@@ -107,8 +107,9 @@ public record CatalogNode(
             String[] parts = pair.split(":", 2);
             wanted.put(parts[0], parts.length == 1 ? "" : parts[1]);
         }
-        return wanted.entrySet().stream().allMatch(entry -> entry.getValue()
-                .equals(meta().path(entry.getKey()).textValue()));
+        return wanted.entrySet().stream()
+                .allMatch(entry ->
+                        entry.getValue().equals(meta().path(entry.getKey()).textValue()));
     }
 
     /** The fields that a node and a row of {@code catalog/service} have in common. */

@@ -111,10 +111,11 @@ public final class ConsulInstanceJson {
             tagged.putObject("lan_" + family).put("Address", address()).put("Port", port());
             tagged.putObject("wan_" + family).put("Address", address()).put("Port", port());
         }
-        StoredFields.object(fields, StoredFields.TAGGED_ADDRESSES).properties().forEach(entry -> tagged.putObject(
-                        entry.getKey())
-                .put("Address", entry.getValue().path("Address").asText())
-                .put("Port", entry.getValue().path("Port").asInt()));
+        StoredFields.object(fields, StoredFields.TAGGED_ADDRESSES)
+                .properties()
+                .forEach(entry -> tagged.putObject(entry.getKey())
+                        .put("Address", entry.getValue().path("Address").asText())
+                        .put("Port", entry.getValue().path("Port").asInt()));
         if (!tagged.isEmpty()) {
             json.set(name, tagged);
         }

@@ -257,9 +257,11 @@ public final class ServiceReads {
                 return;
             }
             // If the caller cannot be identified, the first watch reports that.
-            var unused = request.backend().permissions(request).thenAccept(permissions -> others.stream()
-                    .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
-                    .forEach(name -> changes(request, name, false).start(index, changed)));
+            var unused = request.backend()
+                    .permissions(request)
+                    .thenAccept(permissions -> others.stream()
+                            .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                            .forEach(name -> changes(request, name, false).start(index, changed)));
         };
     }
 

@@ -110,8 +110,9 @@ public final class SessionInvalidator {
             CompletableFuture<Boolean> applied = CompletableFuture.completedFuture(true);
             for (Command command : commands(namespace, watched, keys, delayLease)) {
                 applied = applied.thenCompose(exists -> exists
-                        ? context.records().commit(command).thenApply(result -> result.getTxn()
-                                .getSucceeded())
+                        ? context.records()
+                                .commit(command)
+                                .thenApply(result -> result.getTxn().getSucceeded())
                         : CompletableFuture.completedFuture(false));
             }
             return applied.thenCompose(invalidated -> {

@@ -57,8 +57,11 @@ public final class SessionRoutes {
                 .get("session/info/", this::info)
                 .get("session/node/", request -> {
                     String node = request.name("node name");
-                    return list(request, CompanionKeys.SESSIONS, true, session -> session.node()
-                            .equalsIgnoreCase(node));
+                    return list(
+                            request,
+                            CompanionKeys.SESSIONS,
+                            true,
+                            session -> session.node().equalsIgnoreCase(node));
                 });
     }
 

@@ -122,9 +122,10 @@ public final class EtcdAuth implements BindableService {
             }
             new ModeChange(AccessMode.ACCESS_MODE_ENFORCE).accept(draft);
         };
-        return change(caller, plan, header -> AuthEnableResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        return change(
+                caller,
+                plan,
+                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }
 
     private CompletableFuture<AuthDisableResponse> disable(Caller caller, AuthDisableRequest request) {
@@ -133,9 +134,10 @@ public final class EtcdAuth implements BindableService {
             return CompletableFuture.completedFuture(
                     AuthDisableResponse.newBuilder().setHeader(headers.now()).build());
         }
-        return change(caller, new ModeChange(AccessMode.ACCESS_MODE_OFF), header -> AuthDisableResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        return change(
+                caller,
+                new ModeChange(AccessMode.ACCESS_MODE_OFF),
+                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
     }
 
     /** Needs no permission, as in etcd: clients ask for it to find out whether they must log in. */
@@ -248,18 +250,22 @@ public final class EtcdAuth implements BindableService {
             }
             new UserChange(user.name(), false, null, List.of(), List.of(role)).accept(draft);
         };
-        return change(caller, plan, header -> AuthUserRevokeRoleResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        return change(
+                caller,
+                plan,
+                header -> AuthUserRevokeRoleResponse.newBuilder()
+                        .setHeader(header)
+                        .build());
     }
 
     private CompletableFuture<AuthUserDeleteResponse> delete(Caller caller, AuthUserDeleteRequest request) {
         if (isEnabled() && request.getName().equals(RoleNames.ROOT)) {
             throw EtcdErrors.invalidManagement();
         }
-        return change(caller, UserChange.deletion(request.getName()), header -> AuthUserDeleteResponse.newBuilder()
-                .setHeader(header)
-                .build());
+        return change(
+                caller,
+                UserChange.deletion(request.getName()),
+                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
     }
 
     private CompletableFuture<AuthUserGetResponse> get(Caller caller, AuthUserGetRequest request) {

@@ -82,9 +82,10 @@ final class EtcdRoles {
             throw EtcdErrors.roleNameEmpty();
         }
         RoleChange plan = new RoleChange(request.getName(), true, grants -> grants);
-        return accounts.change(caller, plan).thenApply(changed -> AuthRoleAddResponse.newBuilder()
-                .setHeader(headers.at(changed.revision()))
-                .build());
+        return accounts.change(caller, plan)
+                .thenApply(changed -> AuthRoleAddResponse.newBuilder()
+                        .setHeader(headers.at(changed.revision()))
+                        .build());
     }
 
     private CompletableFuture<AuthRoleGetResponse> get(Caller caller, AuthRoleGetRequest request) {

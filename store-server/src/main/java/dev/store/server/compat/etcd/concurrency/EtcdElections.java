@@ -123,9 +123,10 @@ public final class EtcdElections implements BindableService {
 
     private CompletableFuture<ResignResponse> resign(Caller caller, ResignRequest request) {
         LeaderKey leader = present(request.hasLeader(), request.getLeader());
-        return queue.leave(caller, leader.getKey(), leader.getRev()).thenApply(result -> ResignResponse.newBuilder()
-                .setHeader(context.headers().at(result.getRevision()))
-                .build());
+        return queue.leave(caller, leader.getKey(), leader.getRev())
+                .thenApply(result -> ResignResponse.newBuilder()
+                        .setHeader(context.headers().at(result.getRevision()))
+                        .build());
     }
 
     private static LeaderKey present(boolean given, LeaderKey leader) {

@@ -85,17 +85,17 @@ final class EtcdGateway implements ClassifiedService {
         }
         if (requests.stream().anyMatch(EtcdGateway::mayBeHuge)) {
             return unaryResponse(LargeHttpResponses.withPermit(
-                    context, () -> AdapterCalls.call(newCall(context, method), requests.get(0))
+                    context,
+                    () -> AdapterCalls.call(newCall(context, method), requests.get(0))
                             .thenCompose(response -> JsonMessages.PRINTER.respond(context, response))));
         }
         ClientCall<Message, Message> call = newCall(context, method);
-        HttpResponse response =
-                switch (method.getType()) {
-                    case UNARY ->
-                        unaryResponse(AdapterCalls.call(call, requests.get(0))
-                                .thenCompose(reply -> JsonMessages.PRINTER.respond(context, reply)));
-                    default -> stream(method, call, requests);
-                };
+        HttpResponse response = switch (method.getType()) {
+            case UNARY ->
+                unaryResponse(AdapterCalls.call(call, requests.get(0))
+                        .thenCompose(reply -> JsonMessages.PRINTER.respond(context, reply)));
+            default -> stream(method, call, requests);
+        };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
         var unused = response.whenComplete().whenComplete((done, failure) -> {
             if (failure != null) {

@@ -147,9 +147,11 @@ public final class EtcdKv implements BindableService {
         }
         return initialRevision.beforeRead(
                 EtcdTxnTranslator.isSerializable(request),
-                () -> read(caller, EtcdTxnTranslator.isSerializable(request), (view, budget) -> new ReadOnlyTxn(
-                                view, budget)
-                        .evaluate(request, headers.at(view.revision()))));
+                () -> read(
+                        caller,
+                        EtcdTxnTranslator.isSerializable(request),
+                        (view, budget) ->
+                                new ReadOnlyTxn(view, budget).evaluate(request, headers.at(view.revision()))));
     }
 
     private CompletableFuture<CompactionResponse> compact(Caller caller, CompactionRequest request) {
@@ -160,9 +162,10 @@ public final class EtcdKv implements BindableService {
         Compact compact =
                 Compact.newBuilder().setRevision(request.getRevision()).build();
         return propose(caller.command().setCompact(compact))
-                .thenCompose(result -> removed(request).thenApply(done -> CompactionResponse.newBuilder()
-                        .setHeader(headers.at(result.getRevision()))
-                        .build()));
+                .thenCompose(result -> removed(request)
+                        .thenApply(done -> CompactionResponse.newBuilder()
+                                .setHeader(headers.at(result.getRevision()))
+                                .build()));
     }
 
     private CompletableFuture<Void> removed(CompactionRequest request) {

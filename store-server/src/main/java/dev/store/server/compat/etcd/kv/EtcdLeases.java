@@ -82,11 +82,12 @@ public final class EtcdLeases implements BindableService {
         if (request.getID() < 0) {
             throw EtcdErrors.invalid("lease ID: " + request.getID() + " (expected: at least 0)");
         }
-        return grant(caller, request.getID(), request.getTTL()).thenApply(result -> LeaseGrantResponse.newBuilder()
-                .setHeader(context.headers().at(result.getRevision()))
-                .setID(result.getGrantLease().getLeaseId())
-                .setTTL(seconds(result.getGrantLease().getTtlMs()))
-                .build());
+        return grant(caller, request.getID(), request.getTTL())
+                .thenApply(result -> LeaseGrantResponse.newBuilder()
+                        .setHeader(context.headers().at(result.getRevision()))
+                        .setID(result.getGrantLease().getLeaseId())
+                        .setTTL(seconds(result.getGrantLease().getTtlMs()))
+                        .build());
     }
 
     /**

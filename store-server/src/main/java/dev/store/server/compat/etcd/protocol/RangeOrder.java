@@ -46,15 +46,14 @@ public final class RangeOrder {
 
     /** The requested order. Equal entries are in ascending key order. */
     public static Comparator<KeyValue> of(RangeRequest request) {
-        Comparator<KeyValue> order =
-                switch (request.getSortTarget()) {
-                    case KEY -> BY_KEY;
-                    case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
-                    case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
-                    case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
-                    case VALUE -> Comparator.comparing(KeyValue::getValue, BYTEWISE);
-                    case UNRECOGNIZED -> throw EtcdErrors.invalidSortOption();
-                };
+        Comparator<KeyValue> order = switch (request.getSortTarget()) {
+            case KEY -> BY_KEY;
+            case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
+            case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
+            case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
+            case VALUE -> Comparator.comparing(KeyValue::getValue, BYTEWISE);
+            case UNRECOGNIZED -> throw EtcdErrors.invalidSortOption();
+        };
         return (request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order).thenComparing(BY_KEY);
     }
 

@@ -122,13 +122,12 @@ public record SidecarPorts(String serves, List<Inbound> inbound, List<Tcp> tcp) 
 
     private static Inbound inbound(String field, String app, Endpoint listen) {
         String[] parts = app.split("://", 2);
-        Protocol protocol =
-                switch (parts.length == 1 ? "http" : parts[0]) {
-                    case "http" -> Protocol.HTTP;
-                    case "http2", "grpc" -> Protocol.HTTP2;
-                    case "tcp" -> Protocol.TCP;
-                    default -> throw invalid(field, app, "the protocol http, http2, grpc or tcp");
-                };
+        Protocol protocol = switch (parts.length == 1 ? "http" : parts[0]) {
+            case "http" -> Protocol.HTTP;
+            case "http2", "grpc" -> Protocol.HTTP2;
+            case "tcp" -> Protocol.TCP;
+            default -> throw invalid(field, app, "the protocol http, http2, grpc or tcp");
+        };
         Endpoint address = address(field, parts[parts.length - 1], LOOPBACK);
         if (address.isWildcard() || !HostAddress.isUsable(address.host())) {
             throw invalid(

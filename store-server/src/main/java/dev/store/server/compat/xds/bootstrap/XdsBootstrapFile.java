@@ -149,14 +149,12 @@ public final class XdsBootstrapFile {
     }
 
     public String text() {
-        ObjectNode file =
-                switch (request.getType()) {
-                    case XDS_CLIENT_TYPE_GRPC -> grpc();
-                    case XDS_CLIENT_TYPE_ENVOY ->
-                        new EnvoyBootstrap(request, members).file(node().put("cluster", namespace));
-                    case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
-                        throw invalid("type", request.getTypeValue() + "", "grpc or envoy");
-                };
+        ObjectNode file = switch (request.getType()) {
+            case XDS_CLIENT_TYPE_GRPC -> grpc();
+            case XDS_CLIENT_TYPE_ENVOY -> new EnvoyBootstrap(request, members).file(node().put("cluster", namespace));
+            case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                throw invalid("type", request.getTypeValue() + "", "grpc or envoy");
+        };
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
         } catch (JsonProcessingException e) {

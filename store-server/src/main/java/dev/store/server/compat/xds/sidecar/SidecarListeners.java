@@ -238,16 +238,15 @@ final class SidecarListeners {
                 tcpToApplication(port, mode, policy.getRules()));
         Listener.Builder listener = listener(name(port), port.listen(), TrafficDirection.INBOUND);
         TransportSocket tls = TransportSocketBuilder.inboundTcp(nodeInfo, policy);
-        Listener.Builder complete =
-                switch (mode) {
-                    case ENCRYPTION_MUTUAL -> listener.addFilterChains(tlsChain(filters, tls));
-                    case ENCRYPTION_PERMISSIVE ->
-                        withTlsAndPlaintext(listener, filters, tls)
-                                .setListenerFiltersTimeout(Durations.fromMillis(DETECTION_MS))
-                                .setContinueOnListenerFiltersTimeout(true);
-                    case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED ->
-                        listener.addFilterChains(FilterChain.newBuilder().addAllFilters(filters));
-                };
+        Listener.Builder complete = switch (mode) {
+            case ENCRYPTION_MUTUAL -> listener.addFilterChains(tlsChain(filters, tls));
+            case ENCRYPTION_PERMISSIVE ->
+                withTlsAndPlaintext(listener, filters, tls)
+                        .setListenerFiltersTimeout(Durations.fromMillis(DETECTION_MS))
+                        .setContinueOnListenerFiltersTimeout(true);
+            case ENCRYPTION_UNSPECIFIED, UNRECOGNIZED ->
+                listener.addFilterChains(FilterChain.newBuilder().addAllFilters(filters));
+        };
         return complete.build();
     }
 

@@ -149,13 +149,17 @@ public final class SidecarResources implements ProxyResources {
     public @Nullable VersionedResource resource(ResourceKind kind, String name) {
         if (isAuthorization(kind, name)) {
             TrafficPolicy policy = inboundPolicy();
-            return resources.shared(kind, name, policy, () -> TypedExtensionConfig.newBuilder()
-                    .setName(name)
-                    .setTypedConfig(
-                            name.equals(SidecarListeners.OBSERVATION)
-                                    ? Any.pack(RbacBuilder.tcp(policy))
-                                    : Any.pack(RbacBuilder.http(policy)))
-                    .build());
+            return resources.shared(
+                    kind,
+                    name,
+                    policy,
+                    () -> TypedExtensionConfig.newBuilder()
+                            .setName(name)
+                            .setTypedConfig(
+                                    name.equals(SidecarListeners.OBSERVATION)
+                                            ? Any.pack(RbacBuilder.tcp(policy))
+                                            : Any.pack(RbacBuilder.http(policy)))
+                            .build());
         }
         return switch (kind) {
             case LISTENER -> listener(name, "");
@@ -210,9 +214,12 @@ public final class SidecarResources implements ProxyResources {
                     route,
                     () -> SidecarListeners.outboundTcp(out, route.clusters, route.rules));
         }
-        return resources.shared(ResourceKind.LISTENER, name, List.of(scope, ports), () -> SidecarListeners.exclusive(
-                        OutboundListenerBuilder.listener(scope).toBuilder())
-                .build());
+        return resources.shared(
+                ResourceKind.LISTENER,
+                name,
+                List.of(scope, ports),
+                () -> SidecarListeners.exclusive(OutboundListenerBuilder.listener(scope).toBuilder())
+                        .build());
     }
 
     private @Nullable VersionedResource application(String cluster) {

@@ -172,9 +172,12 @@ final class ClientResources {
 
     private @Nullable VersionedResource build(ResourceKind kind, ResourceName name, String previousVersion) {
         if (kind == ResourceKind.CLUSTER && name.written().equals(MetricsListener.READY_CLUSTER)) {
-            return context.resources().shared(kind, name.written(), "", () -> Cluster.newBuilder()
-                    .setName(name.written())
-                    .build());
+            return context.resources()
+                    .shared(
+                            kind,
+                            name.written(),
+                            "",
+                            () -> Cluster.newBuilder().setName(name.written()).build());
         }
         if (kind == ResourceKind.SECRET) {
             return proxy != null && proxy.owns(kind, name.written())

@@ -70,7 +70,10 @@ public final class ProxyTelemetry {
         if (kind == ResourceKind.CLUSTER && options.metrics() != null) {
             String statName = MetricsListener.statName(name);
             return resources.derived(
-                    kind, resource, statName, () -> unpack(resource.resource(), Cluster.class).toBuilder()
+                    kind,
+                    resource,
+                    statName,
+                    () -> unpack(resource.resource(), Cluster.class).toBuilder()
                             .setAltStatName(statName)
                             .build());
         }

@@ -20,9 +20,10 @@ final class ChangeGraph {
     ChangeGraph(List<Change> changes) {
         this.changes = changes;
         for (Change change : changes) {
-            change.prerequisites().forEach(first -> dependents
-                    .computeIfAbsent(first, unused -> new ArrayList<>())
-                    .add(change));
+            change.prerequisites()
+                    .forEach(first -> dependents
+                            .computeIfAbsent(first, unused -> new ArrayList<>())
+                            .add(change));
         }
     }
 
@@ -42,15 +43,19 @@ final class ChangeGraph {
 
     /** The sets of changes that are connected in either direction. */
     List<List<Change>> relatedSets() {
-        return partition(changes, change -> Stream.concat(change.prerequisites().stream(), dependents(change).stream())
-                .toList());
+        return partition(
+                changes,
+                change -> Stream.concat(change.prerequisites().stream(), dependents(change).stream())
+                        .toList());
     }
 
     /** Like {@link #relatedSets}, but companions connect changes too. */
     List<List<Change>> releases() {
-        return partition(changes, change -> Stream.of(change.prerequisites(), dependents(change), change.companions)
-                .flatMap(Collection::stream)
-                .toList());
+        return partition(
+                changes,
+                change -> Stream.of(change.prerequisites(), dependents(change), change.companions)
+                        .flatMap(Collection::stream)
+                        .toList());
     }
 
     /** Each set has the changes that its first one reaches, and that are in no earlier set. */

@@ -189,9 +189,12 @@ final class PlanOrder {
     List<List<TxnOp>> transactions(Map<Boolean, Map<EntryName, List<TxnOp>>> writes) {
         List<List<TxnOp>> transactions = new ArrayList<>();
         steps.forEach(step -> transactions.add(new ArrayList<>()));
-        ofItems.stream().filter(Objects::nonNull).forEach(change -> transactions
-                .get(change.step)
-                .addAll(writes.getOrDefault(change.item.getSchema(), Map.of()).getOrDefault(change.name, List.of())));
+        ofItems.stream()
+                .filter(Objects::nonNull)
+                .forEach(change -> transactions
+                        .get(change.step)
+                        .addAll(writes.getOrDefault(change.item.getSchema(), Map.of())
+                                .getOrDefault(change.name, List.of())));
         return transactions;
     }
 

@@ -61,9 +61,13 @@ record PresentState(ConfigContext context, Caller caller, PlanSource source, Con
                 (name, entry) -> entry.getMasked() && source.mayChangeSecret(name) && source.draft(name) != null
                         ? revealed(entry, mustReveal)
                         : entry);
-        return new PlanComparison(source, entries, schemas, key -> stored.find(EntryName.of(caller.namespace(), key))
-                .filter(ConfigRecord::getSecret)
-                .isPresent());
+        return new PlanComparison(
+                source,
+                entries,
+                schemas,
+                key -> stored.find(EntryName.of(caller.namespace(), key))
+                        .filter(ConfigRecord::getSecret)
+                        .isPresent());
     }
 
     /** Pruning a whole namespace leaves out the groups that another region owns. */

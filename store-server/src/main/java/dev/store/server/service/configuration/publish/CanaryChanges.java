@@ -180,8 +180,10 @@ public final class CanaryChanges {
             EntryState state = bases.state(name);
             return state.canary() == null
                     ? planInPool(revision, bases, null, false)
-                    : context.canarySteps().isReached().thenCompose(withStep -> content(state)
-                            .thenCompose(kept -> planInPool(revision, bases, kept, withStep)));
+                    : context.canarySteps()
+                            .isReached()
+                            .thenCompose(withStep ->
+                                    content(state).thenCompose(kept -> planInPool(revision, bases, kept, withStep)));
         }
 
         /** Starts the record of the release. New content keeps the setting, but not the rejections of the old content. */
@@ -353,30 +355,31 @@ public final class CanaryChanges {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
-                return content(state).thenCompose(version -> context.pool().submit(() -> {
-                    context.validator().content(name, opened(name, version), AssumedSchemas.NONE);
-                    RecordCommand command = RecordCommand.by(caller);
-                    context.validator().authorize(caller, PROMOTE, Map.of(name, version), command, revision);
-                    protection.plan(context.validator().lostProtection(name, ReleaseStep.WIDEN_CANARY, null));
-                    PublishValidator.requireUnchanged(command, name, state);
-                    PublishValidator.requireNoNewSchema(command, List.of(name), revision);
-                    command.putReturningPrevious(
-                            name.key(RecordKind.CONFIG),
-                            state.record().toBuilder()
-                                    .setNewestVersion(version.getVersion())
-                                    .setDeleted(false)
-                                    .clearGrayVersion()
-                                    .build());
-                    putStep(
-                            command,
-                            version.toBuilder().setGray(false).build(),
-                            Action.ACTION_PROMOTED,
-                            request.getAuthor(),
-                            request.getComment());
-                    command.delete(name.key(RecordKind.CONFIG_GRAY));
-                    command.thenRead(name.key(RecordKind.CONFIG));
-                    return OptimisticTxnRunner.Plan.of(command);
-                }));
+                return content(state)
+                        .thenCompose(version -> context.pool().submit(() -> {
+                            context.validator().content(name, opened(name, version), AssumedSchemas.NONE);
+                            RecordCommand command = RecordCommand.by(caller);
+                            context.validator().authorize(caller, PROMOTE, Map.of(name, version), command, revision);
+                            protection.plan(context.validator().lostProtection(name, ReleaseStep.WIDEN_CANARY, null));
+                            PublishValidator.requireUnchanged(command, name, state);
+                            PublishValidator.requireNoNewSchema(command, List.of(name), revision);
+                            command.putReturningPrevious(
+                                    name.key(RecordKind.CONFIG),
+                                    state.record().toBuilder()
+                                            .setNewestVersion(version.getVersion())
+                                            .setDeleted(false)
+                                            .clearGrayVersion()
+                                            .build());
+                            putStep(
+                                    command,
+                                    version.toBuilder().setGray(false).build(),
+                                    Action.ACTION_PROMOTED,
+                                    request.getAuthor(),
+                                    request.getComment());
+                            command.delete(name.key(RecordKind.CONFIG_GRAY));
+                            command.thenRead(name.key(RecordKind.CONFIG));
+                            return OptimisticTxnRunner.Plan.of(command);
+                        }));
             }
         };
     }
@@ -388,8 +391,11 @@ public final class CanaryChanges {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
-                return context.canarySteps().isReached().thenCompose(withStep -> content(state)
-                        .thenCompose(version -> context.pool().submit(() -> planNow(state, version, withStep))));
+                return context.canarySteps()
+                        .isReached()
+                        .thenCompose(withStep -> content(state)
+                                .thenCompose(
+                                        version -> context.pool().submit(() -> planNow(state, version, withStep))));
             }
 
             private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow(

@@ -54,21 +54,23 @@ public final class DraftValidation {
                 .setTypeValue(request.getTypeValue())
                 .setContent(request.getContent())
                 .build());
-        return context.records().fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> context.records()
-                .reads()
-                .large(
-                        ReadOptions.newBuilder()
-                                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                                .setAtLeastRevision(revision)
-                                .build(),
-                        view -> ConfigValidateResponse.newBuilder()
-                                .setHeader(context.headers().at(revision))
-                                .addAllProblems(Stream.concat(
-                                                problems(caller, name, request, revision).stream(),
-                                                unresolved(caller, name, request, view))
-                                        .limit(MAX_PROBLEMS)
-                                        .toList())
-                                .build()));
+        return context.records()
+                .fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> context.records()
+                        .reads()
+                        .large(
+                                ReadOptions.newBuilder()
+                                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                                        .setAtLeastRevision(revision)
+                                        .build(),
+                                view -> ConfigValidateResponse.newBuilder()
+                                        .setHeader(context.headers().at(revision))
+                                        .addAllProblems(Stream.concat(
+                                                        problems(caller, name, request, revision).stream(),
+                                                        unresolved(caller, name, request, view))
+                                                .limit(MAX_PROBLEMS)
+                                                .toList())
+                                        .build()));
     }
 
     private List<ConfigProblem> problems(Caller caller, EntryName name, ConfigValidateRequest request, long revision) {
@@ -141,10 +143,11 @@ public final class DraftValidation {
                 .filter(broken -> !broken.entry().equals(name))
                 .map(BrokenReference::message)
                 .distinct();
-        return Stream.concat(check.problem(name, draft).stream(), users).map(message -> ConfigProblem.newBuilder()
-                .setMessage(message)
-                .setWarning(true)
-                .build());
+        return Stream.concat(check.problem(name, draft).stream(), users)
+                .map(message -> ConfigProblem.newBuilder()
+                        .setMessage(message)
+                        .setWarning(true)
+                        .build());
     }
 
     private static ConfigProblem syntaxError(StoreException error) {

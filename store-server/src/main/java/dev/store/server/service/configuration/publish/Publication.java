@@ -187,12 +187,11 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     /** Checks the new versions against the other entries of their groups, and guards the command against changes of those. */
     void checkTogether(Map<EntryName, ConfigEntry> versions, RecordCommand command, long revision) {
-        MethodDescriptor<?, ?> method =
-                switch (order.cause) {
-                    case CONFIG_CAUSE_GRAY -> ConfigGrpc.getStartGrayMethod();
-                    case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
-                    default -> ConfigGrpc.getPublishMethod();
-                };
+        MethodDescriptor<?, ?> method = switch (order.cause) {
+            case CONFIG_CAUSE_GRAY -> ConfigGrpc.getStartGrayMethod();
+            case CONFIG_CAUSE_ROLLBACK -> ConfigGrpc.getRollbackMethod();
+            default -> ConfigGrpc.getPublishMethod();
+        };
         context.validator()
                 .checkTogether(
                         order.by, method.getFullMethodName(), versions, command, revision, order.allowUnknownServices);

@@ -93,14 +93,14 @@ public final class ReferenceGraph {
     }
 
     private List<Reference> resolveImports(EntryName name) {
-        return stored.withoutGuard(
-                () -> versions(name)
-                        .flatMap(content -> Stream.of(false, true)
-                                .filter(canaries -> !canaries || stored.sawCanary())
-                                .flatMap(canaries -> Resolution.resolvedImports(
+        return stored.withoutGuard(() -> versions(name)
+                .flatMap(content -> Stream.of(false, true)
+                        .filter(canaries -> !canaries || stored.sawCanary())
+                        .flatMap(
+                                canaries -> Resolution.resolvedImports(
                                         content, stored, PermissionSet.ALL, other -> null, canaries, false)
                                         .stream()))
-                        .toList());
+                .toList());
     }
 
     private Stream<Content> versions(EntryName name) {

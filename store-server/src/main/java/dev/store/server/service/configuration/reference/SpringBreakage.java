@@ -101,11 +101,13 @@ final class SpringBreakage {
             return Optional.empty();
         }
         return deletedTargets
-                .computeIfAbsent(reference, unused -> proposed.entrySet().stream()
-                        .filter(next -> next.getValue().getDeleted())
-                        .map(Map.Entry::getKey)
-                        .filter(name -> reference.matches(name) && check.mayRead(name))
-                        .min(Comparator.naturalOrder()))
+                .computeIfAbsent(
+                        reference,
+                        unused -> proposed.entrySet().stream()
+                                .filter(next -> next.getValue().getDeleted())
+                                .map(Map.Entry::getKey)
+                                .filter(name -> reference.matches(name) && check.mayRead(name))
+                                .min(Comparator.naturalOrder()))
                 .map(target -> failedImport(
                         user,
                         "a placeholder can name " + target + " (expected: an existing entry, or the prefix optional:)",

@@ -59,9 +59,11 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
         // A refusal in a later step would leave half of a publication.
         var unused = clearance.admit(context.records()
                 .reads()
-                .large(LOCAL, view -> names.stream()
-                        .filter(context.approvalRules(view, fence.id().namespace())::covers)
-                        .toList())
+                .large(
+                        LOCAL,
+                        view -> names.stream()
+                                .filter(context.approvalRules(view, fence.id().namespace())::covers)
+                                .toList())
                 .join());
         boolean force = names.stream().allMatch(name -> HomeReviews.isOverridden(fence, name));
         ConfigPlanRequest options =

@@ -72,8 +72,9 @@ public final class ConfigPermissions {
     public static final MethodPermission<ConfigBrowseRequest> BROWSE =
             MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
 
-    public static final MethodPermission<ConfigDeleteRequest> DELETE =
-            MethodPermission.writeEach(KIND, request -> request.getDeletionsList().stream()
+    public static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(
+            KIND,
+            request -> request.getDeletionsList().stream()
                     .map(deletion -> entry(deletion.getKey()))
                     .toList());
 

@@ -120,9 +120,11 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
 
     /** The approval's own line has only the request's id, and no history of versions leads from that id to these writes. */
     private void audit(RequestedWrite write, long revision) {
-        write.adminMethod().ifPresent(method -> context.config()
-                .authorizer()
-                .recordAdminAction(caller, method.getFullMethodName(), write.requestIn(caller.namespace()), revision));
+        write.adminMethod()
+                .ifPresent(method -> context.config()
+                        .authorizer()
+                        .recordAdminAction(
+                                caller, method.getFullMethodName(), write.requestIn(caller.namespace()), revision));
     }
 
     private static List<ConfigOutcome> outcomes(StoredRequest request, CommandResult result) {

@@ -38,39 +38,36 @@ import java.util.stream.Stream;
  */
 record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targets) {
     static RequestedWrite of(ReviewChange change) {
-        List<ConfigKey> targets =
-                switch (change.getWriteCase()) {
-                    case PUBLISH ->
-                        change.getPublish().getDraftsList().stream()
-                                .map(ConfigDraft::getKey)
-                                .toList();
-                    case DELETE ->
-                        change.getDelete().getDeletionsList().stream()
-                                .map(ConfigDeletion::getKey)
-                                .toList();
-                    case PURGE -> List.of(change.getPurge().getKey());
-                    case ROLLBACK -> List.of(change.getRollback().getKey());
-                    case START_GRAY ->
-                        List.of(
-                                change.getStartGray().hasDraft()
-                                        ? change.getStartGray().getDraft().getKey()
-                                        : change.getStartGray().getKey());
-                    case PROMOTE_GRAY -> List.of(change.getPromoteGray().getKey());
-                    case SET_SCHEMA ->
-                        key(
-                                change.getSetSchema().getGroup(),
-                                change.getSetSchema().getName());
-                    case DELETE_SCHEMA ->
-                        key(
-                                change.getDeleteSchema().getGroup(),
-                                change.getDeleteSchema().getName());
-                    case SET_RETENTION ->
-                        key(
-                                change.getSetRetention().getGroup(),
-                                change.getSetRetention().getName());
-                    case APPLY -> keys(change.getApply());
-                    case WRITE_NOT_SET -> throw noWrite();
-                };
+        List<ConfigKey> targets = switch (change.getWriteCase()) {
+            case PUBLISH ->
+                change.getPublish().getDraftsList().stream()
+                        .map(ConfigDraft::getKey)
+                        .toList();
+            case DELETE ->
+                change.getDelete().getDeletionsList().stream()
+                        .map(ConfigDeletion::getKey)
+                        .toList();
+            case PURGE -> List.of(change.getPurge().getKey());
+            case ROLLBACK -> List.of(change.getRollback().getKey());
+            case START_GRAY ->
+                List.of(
+                        change.getStartGray().hasDraft()
+                                ? change.getStartGray().getDraft().getKey()
+                                : change.getStartGray().getKey());
+            case PROMOTE_GRAY -> List.of(change.getPromoteGray().getKey());
+            case SET_SCHEMA ->
+                key(change.getSetSchema().getGroup(), change.getSetSchema().getName());
+            case DELETE_SCHEMA ->
+                key(
+                        change.getDeleteSchema().getGroup(),
+                        change.getDeleteSchema().getName());
+            case SET_RETENTION ->
+                key(
+                        change.getSetRetention().getGroup(),
+                        change.getSetRetention().getName());
+            case APPLY -> keys(change.getApply());
+            case WRITE_NOT_SET -> throw noWrite();
+        };
         return new RequestedWrite(
                 change, (Message) change.getAllFields().values().iterator().next(), targets);
     }

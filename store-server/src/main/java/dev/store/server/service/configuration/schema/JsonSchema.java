@@ -100,8 +100,11 @@ public final class JsonSchema {
                 .regularExpressionFactory(RE2)
                 .build();
         // Each schema has its own registry, so that the ids it defines are invisible to other schemas.
-        return SchemaRegistry.withDefaultDialect(version, builder -> builder.schemaRegistryConfig(config)
-                .schemaLoader(loader -> loader.block(iri -> !iri.toString().contains("json-schema.org/"))));
+        return SchemaRegistry.withDefaultDialect(
+                version,
+                builder -> builder.schemaRegistryConfig(config)
+                        .schemaLoader(
+                                loader -> loader.block(iri -> !iri.toString().contains("json-schema.org/"))));
     }
 
     private static SpecificationVersion version(JsonNode schema) {

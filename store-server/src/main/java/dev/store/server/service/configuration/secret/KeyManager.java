@@ -145,22 +145,24 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
 
     /** Serves {@code Config.RotateKey}. */
     public CompletableFuture<ConfigRotateKeyResponse> rotate(Caller caller) {
-        return firstMasterKey().thenCompose(master -> holders(master).thenCompose(holders -> {
-            if (!holders.lacking.isEmpty()) {
-                throw lacking(master, holders);
-            }
-            Keyring keyring = keyring();
-            return addDataKey(caller, keyring, master).thenApply(result -> {
-                if (!result.getTxn().getSucceeded()) {
-                    throw new StoreException(ErrorCode.OVERLOADED, "the keys were changed concurrently; try again");
-                }
-                return ConfigRotateKeyResponse.newBuilder()
-                        .setHeader(context.headers().at(result.getRevision()))
-                        .setFingerprint(master.fingerprint())
-                        .addAllWarnings(warnings(keyring, master, holders))
-                        .build();
-            });
-        }));
+        return firstMasterKey()
+                .thenCompose(master -> holders(master).thenCompose(holders -> {
+                    if (!holders.lacking.isEmpty()) {
+                        throw lacking(master, holders);
+                    }
+                    Keyring keyring = keyring();
+                    return addDataKey(caller, keyring, master).thenApply(result -> {
+                        if (!result.getTxn().getSucceeded()) {
+                            throw new StoreException(
+                                    ErrorCode.OVERLOADED, "the keys were changed concurrently; try again");
+                        }
+                        return ConfigRotateKeyResponse.newBuilder()
+                                .setHeader(context.headers().at(result.getRevision()))
+                                .setFingerprint(master.fingerprint())
+                                .addAllWarnings(warnings(keyring, master, holders))
+                                .build();
+                    });
+                }));
     }
 
     private static List<String> warnings(Keyring keyring, AesKey master, Holders holders) {
@@ -230,7 +232,9 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
                 .setFingerprint(master.fingerprint())
                 .build();
         return ClusterSurvey.all(
-                        context.replica().info(), () -> response(true), member -> KeyringPeerGrpc.newFutureStub(
+                        context.replica().info(),
+                        () -> response(true),
+                        member -> KeyringPeerGrpc.newFutureStub(
                                         context.members().channel(member.clientEndpoint()))
                                 .withDeadlineAfter(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                 .hasMasterKey(request))
@@ -247,8 +251,10 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
 
     @Override
     public void hasMasterKey(HasMasterKeyRequest request, StreamObserver<HasMasterKeyResponse> call) {
-        UnaryResponses.respond(call, () -> reload().thenApply(keys ->
-                response(keys.stream().anyMatch(key -> key.fingerprint().equals(request.getFingerprint())))));
+        UnaryResponses.respond(
+                call,
+                () -> reload().thenApply(keys ->
+                        response(keys.stream().anyMatch(key -> key.fingerprint().equals(request.getFingerprint())))));
     }
 
     private static HasMasterKeyResponse response(boolean present) {

@@ -60,8 +60,9 @@ public final class OfflineSecrets {
                             .filter(content -> !content.isEmpty())
                             .toList();
                     secrets += sealed.isEmpty() ? 0 : 1;
-                    if (sealed.stream().anyMatch(content -> keyring.decrypt(content, Secrets.context(name))
-                            .isEmpty())) {
+                    if (sealed.stream()
+                            .anyMatch(content -> keyring.decrypt(content, Secrets.context(name))
+                                    .isEmpty())) {
                         locked.add(name + " in namespace " + namespace);
                     }
                 }

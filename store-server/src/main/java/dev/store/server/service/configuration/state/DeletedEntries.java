@@ -66,10 +66,11 @@ public final class DeletedEntries {
     private static DeletedConfigRecord.Builder attachments(ConfigKeyspaceReader stored, EntryName name) {
         DeletedConfigRecord.Builder totals = DeletedConfigRecord.newBuilder();
         for (RecordKind kind : ATTACHMENTS) {
-            stored.row(name, name.key(kind)).ifPresent(row -> totals.setAttachments(totals.getAttachments() + 1)
-                    .setAttachmentBytes(totals.getAttachmentBytes()
-                            + name.key(kind).size()
-                            + row.value().size()));
+            stored.row(name, name.key(kind))
+                    .ifPresent(row -> totals.setAttachments(totals.getAttachments() + 1)
+                            .setAttachmentBytes(totals.getAttachmentBytes()
+                                    + name.key(kind).size()
+                                    + row.value().size()));
         }
         return totals;
     }

@@ -98,8 +98,10 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                 .setEntry(request)
                 .setAtLeastRevision(revision)
                 .build();
-        return ClusterSurvey.all(replica.info(), () -> local(name), member -> peer(member)
-                        .localReceipts(forwarded))
+        return ClusterSurvey.all(
+                        replica.info(),
+                        () -> local(name),
+                        member -> peer(member).localReceipts(forwarded))
                 .thenApply(results -> {
                     ConfigReceiptsResponse.Builder response =
                             ConfigReceiptsResponse.newBuilder().setHeader(headers.at(revision));
@@ -142,8 +144,10 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                                 .setFailure(
                                         ConfigRequests.sanitize(request.getAck().getFailure()))))
                 .build();
-        return ClusterSurvey.all(replica.info(), () -> acknowledgeHere(forwarded), member -> peer(member)
-                        .localAcknowledge(forwarded))
+        return ClusterSurvey.all(
+                        replica.info(),
+                        () -> acknowledgeHere(forwarded),
+                        member -> peer(member).localAcknowledge(forwarded))
                 .thenApply(results -> {
                     if (results.stream()
                             .anyMatch(result -> result.response() != null

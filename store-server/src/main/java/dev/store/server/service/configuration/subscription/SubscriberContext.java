@@ -92,11 +92,14 @@ public record SubscriberContext(
      * read does not count against the queue of the read pool. A stream has only one such read at a time.
      */
     <T> CompletableFuture<T> readForStream(long revision, Function<ConfigKeyspaceReader, T> read) {
-        return records.reads().open(serializable(revision)).thenCompose(view -> CompletableFuture.completedFuture(view)
-                .thenApplyAsync(
-                        open -> read.apply(new ConfigKeyspaceReader(open, Math.max(revision, open.compactRevision()))),
-                        records.reads().pool().forStreams())
-                .whenComplete((done, failure) -> view.close()));
+        return records.reads()
+                .open(serializable(revision))
+                .thenCompose(view -> CompletableFuture.completedFuture(view)
+                        .thenApplyAsync(
+                                open -> read.apply(
+                                        new ConfigKeyspaceReader(open, Math.max(revision, open.compactRevision()))),
+                                records.reads().pool().forStreams())
+                        .whenComplete((done, failure) -> view.close()));
     }
 
     /**

@@ -134,8 +134,9 @@ public final class Subscriptions implements ConfigView.Listener {
         }
         Map<ConfigSubscriberState, List<EntryState>> wanted = new HashMap<>();
         for (EntryState state : states) {
-            subscribers(state.name()).forEach(subscriber -> wanted.computeIfAbsent(subscriber, key -> new ArrayList<>())
-                    .add(state));
+            subscribers(state.name())
+                    .forEach(subscriber -> wanted.computeIfAbsent(subscriber, key -> new ArrayList<>())
+                            .add(state));
         }
         wanted.forEach((subscriber, some) -> subscriber.offer(revision, some));
     }

@@ -98,8 +98,9 @@ public final class CopiedServices implements CopiedData {
     }
 
     private Stream<ImportId> withCopies() {
-        return view.namespaces().stream().flatMap(namespace -> view.copiedRegions(namespace).stream()
-                .map(region -> new ImportId(namespace, region)));
+        return view.namespaces().stream()
+                .flatMap(namespace ->
+                        view.copiedRegions(namespace).stream().map(region -> new ImportId(namespace, region)));
     }
 
     private Stream<ServiceSnapshot> leftovers(ImportId id, RegionView.Stored<RegionImportRecord> settings) {

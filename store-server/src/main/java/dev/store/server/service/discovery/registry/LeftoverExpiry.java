@@ -83,8 +83,8 @@ public final class LeftoverExpiry {
         }
         seenNanos = seen;
         List<List<Leftover>> namespaces = new ArrayList<>(byNamespace.values());
-        namespaces.forEach(
-                own -> own.sort(Comparator.<Leftover>comparingLong(one -> seen.getOrDefault(one, nowNanos) - nowNanos)
+        namespaces.forEach(own ->
+                own.sort(Comparator.<Leftover>comparingLong(one -> seen.getOrDefault(one, nowNanos) - nowNanos)
                         .thenComparingLong(Leftover::revision)));
         namespaces.sort(Comparator.<List<Leftover>>comparingInt(List::size)
                 .thenComparingLong(own -> own.get(0).revision()));

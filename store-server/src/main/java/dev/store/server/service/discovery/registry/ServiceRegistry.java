@@ -141,10 +141,11 @@ public final class ServiceRegistry {
         if (leases.isEmpty()) {
             return CompletableFuture.completedFuture(Set.of());
         }
-        return replica.keepAlive(caller.namespace(), leases).thenApply(reply -> reply.getLeasesList().stream()
-                .filter(lease -> lease.getTtlMs() > 0)
-                .map(RenewedLease::getLeaseId)
-                .collect(Collectors.toSet()));
+        return replica.keepAlive(caller.namespace(), leases)
+                .thenApply(reply -> reply.getLeasesList().stream()
+                        .filter(lease -> lease.getTtlMs() > 0)
+                        .map(RenewedLease::getLeaseId)
+                        .collect(Collectors.toSet()));
     }
 
     private OverrideEdit override(Caller caller, InstanceKey key) {

@@ -42,12 +42,15 @@ class CutOffMemberTest {
             assertThat(behind.get("event/list?index=1&wait=10ms").status()).isEqualTo(200);
 
             cluster.cutOff(follower, false);
-            assertThat(blocking).allSatisfy(query -> assertThat(query.join())
-                    .matches(response ->
-                            response.status() == 500 || response.body().equals("new")));
-            TestCluster.await("the report of the new contact", () -> behind.get("kv/k?stale")
-                    .header("X-Consul-KnownLeader")
-                    .equals("true"));
+            assertThat(blocking)
+                    .allSatisfy(query -> assertThat(query.join())
+                            .matches(response ->
+                                    response.status() == 500 || response.body().equals("new")));
+            TestCluster.await(
+                    "the report of the new contact",
+                    () -> behind.get("kv/k?stale")
+                            .header("X-Consul-KnownLeader")
+                            .equals("true"));
         }
     }
 }

@@ -163,7 +163,8 @@ class LargeRangeTest extends OneEtcdNode {
     }
 
     private void assertRefused(RangeRequest.Builder request, ErrorCode code) {
-        assertThatThrownBy(() -> read(request)).isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code())
-                .isEqualTo(code));
+        assertThatThrownBy(() -> read(request))
+                .isInstanceOfSatisfying(
+                        StoreException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 }

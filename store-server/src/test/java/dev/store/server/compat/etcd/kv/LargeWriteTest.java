@@ -65,8 +65,9 @@ class LargeWriteTest {
             assertThat(refused.getStatus().getDescription())
                     .contains("changes: more than " + Limits.WRITE_BYTES + " bytes", "nothing was changed");
 
-            StatusRuntimeException own =
-                    catchThrowableOfType(StatusRuntimeException.class, () -> dev.store.api.v1.KVGrpc.newBlockingStub(
+            StatusRuntimeException own = catchThrowableOfType(
+                    StatusRuntimeException.class,
+                    () -> dev.store.api.v1.KVGrpc.newBlockingStub(
                                     cluster.node(0).channel())
                             .txn(dev.store.api.v1.TxnRequest.newBuilder()
                                     .setTxn(same)

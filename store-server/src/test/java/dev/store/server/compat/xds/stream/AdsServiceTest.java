@@ -129,8 +129,9 @@ class AdsServiceTest extends OneNode {
                 .forEach(resource -> back.putInitialResourceVersions(resource.getName(), resource.getVersion()));
         again.send(back.build());
 
-        assertThat(again.next().getResourcesList()).hasSize(1).allMatch(resource -> resource.getName()
-                .equals("e"));
+        assertThat(again.next().getResourcesList())
+                .hasSize(1)
+                .allMatch(resource -> resource.getName().equals("e"));
         again.disconnect();
     }
 

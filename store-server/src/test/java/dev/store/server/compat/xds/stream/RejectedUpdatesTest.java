@@ -143,8 +143,9 @@ class RejectedUpdatesTest extends OneNode {
 
         replyUntil(() -> applied(ResourceKind.ENDPOINTS).size() == 4 && rejections == 3);
         assertThat(applied(ResourceKind.ENDPOINTS).values()).allMatch(endpoints -> endpoints.contains("\"::1\""));
-        TestCluster.await("the status names the resource", () -> problems()
-                .contains("the endpoints resource b (" + namespace() + ": bad resource)"));
+        TestCluster.await(
+                "the status names the resource",
+                () -> problems().contains("the endpoints resource b (" + namespace() + ": bad resource)"));
 
         register("b", "::1", "z");
         replyUntil(() -> applied(ResourceKind.ENDPOINTS).size() == 5);
@@ -162,8 +163,9 @@ class RejectedUpdatesTest extends OneNode {
         replyUntil(() -> routes().contains("/b1"));
 
         assertThat(routes()).contains("/a1");
-        TestCluster.await("the status names the policy", () -> problems()
-                .contains("traffic policy of " + namespace() + "/a, version 2"));
+        TestCluster.await(
+                "the status names the policy",
+                () -> problems().contains("traffic policy of " + namespace() + "/a, version 2"));
         publish("a", "path: /a3");
         replyUntil(() -> routes().contains("/a3"));
         TestCluster.await("the status is clean", () -> !problems().contains(namespace()));

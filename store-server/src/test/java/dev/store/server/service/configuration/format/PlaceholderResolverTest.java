@@ -41,8 +41,9 @@ class PlaceholderResolverTest {
 
     private void unresolved(String content, String... words) {
         assertThatThrownBy(() -> resolve(content))
-                .isInstanceOfSatisfying(StoreException.class, error -> assertThat(error.code())
-                        .isEqualTo(ErrorCode.PLACEHOLDER_UNRESOLVED))
+                .isInstanceOfSatisfying(
+                        StoreException.class,
+                        error -> assertThat(error.code()).isEqualTo(ErrorCode.PLACEHOLDER_UNRESOLVED))
                 .hasMessageContainingAll(words);
     }
 

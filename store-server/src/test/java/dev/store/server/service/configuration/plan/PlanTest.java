@@ -112,8 +112,9 @@ class PlanTest extends OneNode {
                 .steps()
                 .get(0);
 
-        assertThat(refused(ErrorCode.SCHEMA_VIOLATED, () -> config().apply(
-                                valid.toBuilder().removeDrafts(1).build())))
+        assertThat(refused(
+                        ErrorCode.SCHEMA_VIOLATED,
+                        () -> config().apply(valid.toBuilder().removeDrafts(1).build())))
                 .hasMessageContaining("pay/b");
         refused(ErrorCode.SCHEMA_VIOLATED, () -> plan(Map.of("schema pay/", onlyMax(2), "pay/a", "max: 3")));
         assertThat(plan(Map.of("schema pay/", onlyMax(1), "pay/a", "max: 1", "pay/b", "max: 1"))
@@ -132,8 +133,11 @@ class PlanTest extends OneNode {
         Planned forced =
                 PlanCalls.plan(config(), request(Map.of("pay/app", user)).setForce(true));
         assertThat(forced.summary().getWarningsList()).anyMatch(warning -> warning.contains("pay/app"));
-        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> config().apply(
-                        forced.steps().get(0).toBuilder().setForce(false).build()));
+        refused(
+                ErrorCode.PLACEHOLDER_UNRESOLVED,
+                () -> config().apply(forced.steps().get(0).toBuilder()
+                        .setForce(false)
+                        .build()));
         assertThat(config().apply(forced.steps().get(0)).getWarningsList()).hasSize(1);
     }
 
@@ -144,8 +148,9 @@ class PlanTest extends OneNode {
         PlanCalls.apply(
                 config(), request(Map.of("pay/app", "t: \"${vault/db:token}\"")).setPrune(false));
 
-        refused(ErrorCode.PLACEHOLDER_UNRESOLVED, () -> config().apply(
-                        deletion.steps().get(0)));
+        refused(
+                ErrorCode.PLACEHOLDER_UNRESOLVED,
+                () -> config().apply(deletion.steps().get(0)));
     }
 
     @Test
@@ -213,9 +218,10 @@ class PlanTest extends OneNode {
                 config().apply(steps.get(0));
                 ConfigListRequest all =
                         ConfigListRequest.newBuilder().setNamespace(namespace()).build();
-                config().list(all).getEntriesList().forEach(entry -> assertThat(
-                                resolved(PlanSource.name(entry.getKey())))
-                        .doesNotContain("${"));
+                config().list(all)
+                        .getEntriesList()
+                        .forEach(entry -> assertThat(resolved(PlanSource.name(entry.getKey())))
+                                .doesNotContain("${"));
                 steps = random.nextBoolean() ? plan(wanted).steps() : steps.subList(1, steps.size());
             } while (!steps.isEmpty());
             assertThat(plan(wanted).summary().getUnchanged()).isEqualTo(wanted.size());
@@ -263,17 +269,21 @@ class PlanTest extends OneNode {
                 .mergeFrom(source(Map.of("pay/a", "2")).build());
 
         refused(ErrorCode.INVALID_ARGUMENT, () -> PlanCalls.plan(config(), pruning(namespace(), twice)));
-        refused(ErrorCode.INVALID_ARGUMENT, () -> config().plan(
-                        request(Map.of()).clearUploadId().build()));
-        refused(ErrorCode.INVALID_ARGUMENT, () -> config().plan(
-                        request(Map.of()).setPart(1).build()));
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> config().plan(request(Map.of()).clearUploadId().build()));
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> config().plan(request(Map.of()).setPart(1).build()));
         refused(ErrorCode.INVALID_ARGUMENT, () -> plan(Map.of("pay/.a", "1")));
         refused(ErrorCode.SCHEMA_MALFORMED, () -> plan(Map.of("schema pay/", "")));
         refused(ErrorCode.SCHEMA_MALFORMED, () -> plan(Map.of("schema pay/", "{")));
         refused(ErrorCode.INVALID_ARGUMENT, () -> config().apply(ConfigApplyRequest.getDefaultInstance()));
-        refused(ErrorCode.TOO_LARGE, () -> config().apply(ConfigApplyRequest.newBuilder()
-                .addAllDrafts(source(many("1", Map.of())).getDraftsList())
-                .build()));
+        refused(
+                ErrorCode.TOO_LARGE,
+                () -> config().apply(ConfigApplyRequest.newBuilder()
+                        .addAllDrafts(source(many("1", Map.of())).getDraftsList())
+                        .build()));
     }
 
     @Test
@@ -344,8 +354,9 @@ class PlanTest extends OneNode {
                 .build());
         // A member lets every write pass until it has counted the usage.
         ConfigPlanRequest.Builder probe = request(Map.of());
-        IntStream.range(0, 3 * MANY).forEach(i -> probe.getSourceBuilder()
-                .addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
+        IntStream.range(0, 3 * MANY)
+                .forEach(i ->
+                        probe.getSourceBuilder().addDrafts(typed("probe/e" + i, ConfigType.CONFIG_TYPE_YAML, "1")));
         TestCluster.await("the quota", () -> catchThrowable(() -> PlanCalls.plan(config(), probe)) != null);
     }
 

@@ -57,8 +57,9 @@ class PlanApprovalTest extends OneReviewNode {
                 .extracting(ConfigPlanStep::getNeedsApproval)
                 .containsExactly(false, true);
         assertThat(config("alice").apply(plan.steps().get(0)).getOutcomesList()).hasSize(1);
-        refused(ErrorCode.APPROVAL_REQUIRED, () -> config("alice")
-                .apply(plan.steps().get(1)));
+        refused(
+                ErrorCode.APPROVAL_REQUIRED,
+                () -> config("alice").apply(plan.steps().get(1)));
         long id = replace(plan.steps().get(1)).getRequest().getId();
         assertThat(newest("shared/db").getVersion()).isEqualTo(1);
         assertThat(show("bob", id).getDiffsList())
@@ -213,8 +214,9 @@ class PlanApprovalTest extends OneReviewNode {
         refused(ErrorCode.PERMISSION_DENIED, () -> PlanCalls.plan(config("dave"), own));
         Planned dry = PlanCalls.plan(config("dave"), own.setMode(ConfigPlanRequest.Mode.MODE_DRY_RUN));
         assertThat(dry.summary().getWarnings(0)).startsWith("the plan was not validated");
-        refused(ErrorCode.PERMISSION_DENIED, () -> config("dave")
-                .apply(dry.steps().get(0)));
+        refused(
+                ErrorCode.PERMISSION_DENIED,
+                () -> config("dave").apply(dry.steps().get(0)));
         refused(
                 ErrorCode.PERMISSION_DENIED,
                 () -> submit(

@@ -160,10 +160,12 @@ class ReviewServiceTest extends OneReviewNode {
                 .publish(publication("payroll/a", "1")
                         .addDrafts(text(ENTRY, "1"))
                         .build());
-        refused(ErrorCode.APPROVAL_REQUIRED, () -> config("carol")
-                .publish(publication("payroll/a", "2")
-                        .addDrafts(text(ENTRY, "2"))
-                        .build()));
+        refused(
+                ErrorCode.APPROVAL_REQUIRED,
+                () -> config("carol")
+                        .publish(publication("payroll/a", "2")
+                                .addDrafts(text(ENTRY, "2"))
+                                .build()));
         assertThat(submit("carol", ReviewChange.newBuilder().setPublish(publication(ENTRY, "1"))))
                 .isZero();
     }
@@ -172,8 +174,9 @@ class ReviewServiceTest extends OneReviewNode {
     void aClientThatDoesNotKnowTheErrorCodeSeesADefiniteDenial() {
         require("pay");
 
-        StoreException error = refused(ErrorCode.APPROVAL_REQUIRED, () -> config("carol")
-                .publish(publication(ENTRY, "1").build()));
+        StoreException error = refused(
+                ErrorCode.APPROVAL_REQUIRED,
+                () -> config("carol").publish(publication(ENTRY, "1").build()));
 
         StoreException older = GrpcErrors.fromStatus(GrpcErrors.toGrpc(error).getStatus(), null, null);
         assertThat(older.code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
@@ -293,8 +296,10 @@ class ReviewServiceTest extends OneReviewNode {
 
         refused(ErrorCode.PERMISSION_DENIED, () -> config("alice").publish(urgent));
         refused(ErrorCode.PERMISSION_DENIED, () -> review("alice").deleteRule(rule("pay")));
-        refused(ErrorCode.INVALID_ARGUMENT, () -> config("root")
-                .publish(urgent.toBuilder().setOverrideReason(" ").build()));
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> config("root")
+                        .publish(urgent.toBuilder().setOverrideReason(" ").build()));
         config("root").publish(urgent);
         assertThat(newest(ENTRY).getReview().getOverrideReason()).isEqualTo("outage");
 

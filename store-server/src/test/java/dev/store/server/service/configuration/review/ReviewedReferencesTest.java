@@ -161,8 +161,10 @@ class ReviewedReferencesTest extends ReferringNode {
                 .token("erin", "team");
         publish("carol", yaml("pay/app", "spring.config.import: optional:store:web/app"));
 
-        refused(ErrorCode.PERMISSION_DENIED, () -> review("erin")
-                .setRule(rule("pay").toBuilder().setWithReferences(true).build()));
+        refused(
+                ErrorCode.PERMISSION_DENIED,
+                () -> review("erin")
+                        .setRule(rule("pay").toBuilder().setWithReferences(true).build()));
         assertThat(review("erin").setRule(rule("pay")).getWarningsList())
                 .singleElement()
                 .asString()

@@ -79,11 +79,13 @@ class MasterKeysTest {
     }
 
     private void aMemberWithAWrongKeySaysSoAndClientsUseAnother() throws InterruptedException {
-        TestCluster.await("the warning", () -> cluster.node(2)
-                .maintenance()
-                .status(StatusRequest.getDefaultInstance())
-                .toString()
-                .contains("cannot serve secret entries"));
+        TestCluster.await(
+                "the warning",
+                () -> cluster.node(2)
+                        .maintenance()
+                        .status(StatusRequest.getDefaultInstance())
+                        .toString()
+                        .contains("cannot serve secret entries"));
         assertThatThrownBy(() -> content(2, "first")).hasMessageContaining("has other master keys");
         assertThatThrownBy(() -> publish(2, "other", true)).hasMessageContaining("has other master keys");
         publish(2, "plain", false);

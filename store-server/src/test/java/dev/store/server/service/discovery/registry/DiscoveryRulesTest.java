@@ -107,8 +107,9 @@ class DiscoveryRulesTest {
             }
             assertThat(CheckOwners.owner(id, List.of("n3", "n2", "n1"))).isEqualTo(owner);
         }
-        assertThat(shares).hasSize(3).allSatisfy((member, share) -> assertThat(share)
-                .isBetween(850, 1_150));
+        assertThat(shares)
+                .hasSize(3)
+                .allSatisfy((member, share) -> assertThat(share).isBetween(850, 1_150));
     }
 
     @Test

@@ -111,11 +111,13 @@ class RegistrationTest {
         for (int round = 0; round < 3; round++) {
             long before = instances(service).get(0).revision();
             DiscoveryCalls.deregister(member, service, "h", "1");
-            TestCluster.await("the latest definition", () -> instances(service).stream()
-                    .anyMatch(instance -> instance.revision() > before
-                            && instance.port("http") == 81
-                            && instance.weight() == 7
-                            && instance.health() == Health.PASSING));
+            TestCluster.await(
+                    "the latest definition",
+                    () -> instances(service).stream()
+                            .anyMatch(instance -> instance.revision() > before
+                                    && instance.port("http") == 81
+                                    && instance.weight() == 7
+                                    && instance.health() == Health.PASSING));
         }
         last.drain().join();
         DiscoveryCalls.deregister(member, service, "h", "1");
@@ -133,8 +135,9 @@ class RegistrationTest {
 
             registered.report("ready", Health.PASSING, "").join();
 
-            assertThat(instances(service)).singleElement().satisfies(instance -> assertThat(instance.health())
-                    .isEqualTo(Health.PASSING));
+            assertThat(instances(service))
+                    .singleElement()
+                    .satisfies(instance -> assertThat(instance.health()).isEqualTo(Health.PASSING));
         }
     }
 
@@ -196,10 +199,12 @@ class RegistrationTest {
                         .endpoints(door.endpoint())
                         .timeout(Duration.ofMillis(500))
                         .build()) {
-            TestCluster.await("connected", () -> far.kv()
-                    .get("k")
-                    .handle((response, failure) -> failure == null)
-                    .join());
+            TestCluster.await(
+                    "connected",
+                    () -> far.kv()
+                            .get("k")
+                            .handle((response, failure) -> failure == null)
+                            .join());
             door.hang(true);
             CompletableFuture<?> pending =
                     far.services().register(registration(service).persistent());

@@ -70,8 +70,9 @@ public final class ServiceWatcher implements StreamObserver<WatchServicesRespons
 
     /** Waits for the end-of-snapshot marker, and returns its revision. */
     public long awaitComplete() {
-        await("the end-of-snapshot marker", watcher -> watcher.messages.stream()
-                .anyMatch(WatchServicesResponse::getComplete));
+        await(
+                "the end-of-snapshot marker",
+                watcher -> watcher.messages.stream().anyMatch(WatchServicesResponse::getComplete));
         return messages().stream()
                 .filter(WatchServicesResponse::getComplete)
                 .findFirst()

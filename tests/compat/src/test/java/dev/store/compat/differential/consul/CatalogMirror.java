@@ -91,8 +91,10 @@ final class CatalogMirror implements AutoCloseable {
     void await(String check, String status) {
         for (ConsulHttp server : List.of(pair.real(), pair.store())) {
             try {
-                Await.until(SETTLE, check + " " + status, () -> status(server, check)
-                        .equals(status));
+                Await.until(
+                        SETTLE,
+                        check + " " + status,
+                        () -> status(server, check).equals(status));
             } catch (RuntimeException | AssertionError late) {
                 break;
             }

@@ -52,23 +52,20 @@ final class CheckedServer implements AutoCloseable {
         try (exchange) {
             String[] parts = exchange.getRequestURI().getPath().split("/", 4);
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            int status =
-                    switch (parts[1]) {
-                        case "status" -> Integer.parseInt(parts[2]);
-                        case "redirect" -> redirect(exchange, Integer.parseInt(parts[2]), "/" + parts[3]);
-                        case "loop" -> redirect(exchange, 302, "/loop");
-                        case "secure" -> redirect(exchange, 301, "https://" + https() + "/status/200");
-                        case "login" ->
-                            "Basic dTpw".equals(exchange.getRequestHeaders().getFirst("Authorization")) ? 200 : 401;
-                        default ->
-                            exchange.getRequestMethod().equals("POST")
-                                            && List.of("a", "b")
-                                                    .equals(exchange.getRequestHeaders()
-                                                            .get("X-Key"))
-                                            && body.equals("ping")
-                                    ? 200
-                                    : 400;
-                    };
+            int status = switch (parts[1]) {
+                case "status" -> Integer.parseInt(parts[2]);
+                case "redirect" -> redirect(exchange, Integer.parseInt(parts[2]), "/" + parts[3]);
+                case "loop" -> redirect(exchange, 302, "/loop");
+                case "secure" -> redirect(exchange, 301, "https://" + https() + "/status/200");
+                case "login" -> "Basic dTpw".equals(exchange.getRequestHeaders().getFirst("Authorization")) ? 200 : 401;
+                default ->
+                    exchange.getRequestMethod().equals("POST")
+                                    && List.of("a", "b")
+                                            .equals(exchange.getRequestHeaders().get("X-Key"))
+                                    && body.equals("ping")
+                            ? 200
+                            : 400;
+            };
             exchange.sendResponseHeaders(status, -1);
         }
     }

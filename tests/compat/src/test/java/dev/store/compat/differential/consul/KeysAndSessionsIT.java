@@ -320,12 +320,14 @@ class KeysAndSessionsIT {
             both.get(path);
         }
         both.put("catalog/register", "{'Node':'far','Address':'127.0.0.5','Datacenter':'dc2'}");
-        both.same("the leader is the only peer", side -> side.http()
-                .get("status/peers")
-                .json()
-                .getAsJsonArray()
-                .asList()
-                .equals(List.of(side.http().get("status/leader").json())));
+        both.same(
+                "the leader is the only peer",
+                side -> side.http()
+                        .get("status/peers")
+                        .json()
+                        .getAsJsonArray()
+                        .asList()
+                        .equals(List.of(side.http().get("status/leader").json())));
         both.same("the Raft configuration", side -> {
             JsonObject server = side.http()
                     .get("operator/raft/configuration")
@@ -369,17 +371,20 @@ class KeysAndSessionsIT {
             side.send("PUT", "txn", "[" + op("delete", "~again") + "," + op("set", "~again") + "]");
             return before.equals(createIndex(side, "kv/~again"));
         });
-        both.differs("session-node", "a session of an unknown node", side -> side.send(
-                        "PUT", "session/create", "{'Node':'unknown'}")
-                .status());
+        both.differs(
+                "session-node",
+                "a session of an unknown node",
+                side -> side.send("PUT", "session/create", "{'Node':'unknown'}").status());
         both.differs("session-malformed-id", "GET", "session/info/malformed", "");
         both.differs("lenient-input", "GET", "kv/~again?index=-1", "");
         both.differs(
-                "lenient-input", "an empty LockDelay", side -> side.send("PUT", "session/create", "{'LockDelay':''}")
-                        .status());
+                "lenient-input",
+                "an empty LockDelay",
+                side -> side.send("PUT", "session/create", "{'LockDelay':''}").status());
         both.differs(
-                "lenient-input", "get-tree of all keys", side -> side.send("PUT", "txn", "[" + op("get-tree", "") + "]")
-                        .status());
+                "lenient-input",
+                "get-tree of all keys",
+                side -> side.send("PUT", "txn", "[" + op("get-tree", "") + "]").status());
         for (String path : List.of(
                 "agent/metrics", "operator/autopilot/configuration", "coordinate/nodes", "query", "acl/tokens")) {
             both.differs(
@@ -400,9 +405,10 @@ class KeysAndSessionsIT {
             side.send("PUT", "kv/~k?acquire=" + id, "");
             long renewed = System.nanoTime();
             side.send("PUT", "session/renew/" + id, "");
-            Await.until(Await.TIMEOUT, "the release", () -> !side.send("GET", "kv/~k", "")
-                    .body()
-                    .contains(id));
+            Await.until(
+                    Await.TIMEOUT,
+                    "the release",
+                    () -> !side.send("GET", "kv/~k", "").body().contains(id));
             long released = tensOfSecondsSince(renewed);
             Await.until(Await.TIMEOUT, "the end of the lock delay", () -> {
                 // Renewing an expired session must not extend its lock delay.

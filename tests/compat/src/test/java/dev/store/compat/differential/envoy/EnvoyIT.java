@@ -238,8 +238,10 @@ class EnvoyIT {
         mesh.publish("orders", "routes: [{match: {pathRegex: '/[0-9]+', hosts: [orders.test]}}]");
         Envoy restarted = mesh.envoy(XdsBootstrapRequest.newBuilder(), strict);
         String culprit = "the traffic policy of " + mesh.namespace() + "/reports, version 2";
-        Await.until(Mesh.TIMEOUT, "a status that names the policy", () -> problems()
-                .contains("2 xDS clients reject " + culprit));
+        Await.until(
+                Mesh.TIMEOUT,
+                "a status that names the policy",
+                () -> problems().contains("2 xDS clients reject " + culprit));
         for (Envoy envoy : List.of(running, restarted)) {
             mesh.sync(envoy);
             assertThat(envoy.reached("orders.test", "/7")).isEqualTo(orders);

@@ -66,9 +66,10 @@ final class RoutingProperty implements AutoCloseable {
             String probe = "/final-" + number;
             mesh.publish(service, Objects.requireNonNull(policies.get(service)).replace("/round-" + number, probe));
             DescribedCall call = DescribedCall.of("GET", probe).header("x-probe", service);
-            Await.until(Mesh.TIMEOUT, "the Java client to apply the policy", () -> pick(service, call)
-                    .service()
-                    .equals("probe"));
+            Await.until(
+                    Mesh.TIMEOUT,
+                    "the Java client to apply the policy",
+                    () -> pick(service, call).service().equals("probe"));
         }
         for (int i = 0; i < requests; i++) {
             check(random.request());

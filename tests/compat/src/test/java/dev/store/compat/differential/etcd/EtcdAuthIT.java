@@ -235,11 +235,15 @@ class EtcdAuthIT {
             }
             same(user, "maintenance/alarm", "{'action':'DEACTIVATE','alarm':'NOSPACE'}");
             same(user, "cluster/member/remove", "{'ID':1}");
-            both.same(comparison, user + ": status", side -> side.call(user, "maintenance/status", "{}")
-                    .keySet());
-            both.same(comparison, user + ": members", side -> side.call(
-                            user, "cluster/member/list", "{'linearizable':true}")
-                    .keySet());
+            both.same(
+                    comparison,
+                    user + ": status",
+                    side -> side.call(user, "maintenance/status", "{}").keySet());
+            both.same(
+                    comparison,
+                    user + ": members",
+                    side -> side.call(user, "cluster/member/list", "{'linearizable':true}")
+                            .keySet());
             both.same(
                     comparison,
                     user + ": auth status",
@@ -302,10 +306,14 @@ class EtcdAuthIT {
     @Test
     void theListedDifferencesOfMaintenanceExist() {
         both.differs(comparison, "etcd-downgrade", ROOT, "maintenance/downgrade", "{'version':'3.6'}");
-        both.differs(comparison, "etcd-hash", side -> side.call(ROOT, "maintenance/hashkv", "{}")
-                .get("hash"));
-        both.differs(comparison, "etcd-quota", side -> side.call(ROOT, "maintenance/status", "{}")
-                .get("dbSizeQuota"));
+        both.differs(
+                comparison,
+                "etcd-hash",
+                side -> side.call(ROOT, "maintenance/hashkv", "{}").get("hash"));
+        both.differs(
+                comparison,
+                "etcd-quota",
+                side -> side.call(ROOT, "maintenance/status", "{}").get("dbSizeQuota"));
         both.differs(comparison, "etcd-alarms", side -> {
             String alarm = "{'action':'%s','alarm':'NOSPACE','memberID':1}";
             JsonObject raised = side.call(ROOT, "maintenance/alarm", alarm.formatted("ACTIVATE"));
@@ -332,8 +340,10 @@ class EtcdAuthIT {
             return revision(side.raw(ROOT, "maintenance/status", "{}")) - before;
         });
         logIn("roleless", "pw");
-        both.differs(comparison, "etcd-any-permission", side -> side.call("roleless", "maintenance/status", "{}")
-                .keySet());
+        both.differs(
+                comparison,
+                "etcd-any-permission",
+                side -> side.call("roleless", "maintenance/status", "{}").keySet());
         both.differs(comparison, "etcd-shared-tokens", side -> {
             String first = side.token("roleless");
             side.logIn("roleless", "pw");

@@ -28,8 +28,9 @@ record GatewayScenarios(KeyComparison servers) {
         servers.differs(
                 "etcd-json-error-field",
                 server -> json(server.post("/v3/kv/range", "{}").body()).keySet());
-        servers.same("status for invalid JSON", server -> server.post("/v3/kv/range", "{")
-                .statusCode());
+        servers.same(
+                "status for invalid JSON",
+                server -> server.post("/v3/kv/range", "{").statusCode());
         servers.differs("etcd-json-parse-errors", server -> normalized(server.post("/v3/kv/range", "{\"limit\":[]}")));
         servers.differs("etcd-health-reason", server -> server.get("/health").body());
     }
@@ -53,9 +54,11 @@ record GatewayScenarios(KeyComparison servers) {
         same("/v3/kv/deleterange", "{'key':" + A + ",'prev_kv':true}");
         String watch =
                 "{'create_request':{'key':" + A + ",'prev_kv':true,'start_revision':" + servers.revision() + "}}";
-        servers.same(watch, server -> server.postStream("/v3/watch", watch.replace('\'', '"'), 2).stream()
-                .map(GatewayScenarios::withoutIds)
-                .toList());
+        servers.same(
+                watch,
+                server -> server.postStream("/v3/watch", watch.replace('\'', '"'), 2).stream()
+                        .map(GatewayScenarios::withoutIds)
+                        .toList());
         same("/v3/kv/compaction", "{'revision':" + (first + 2) + ",'physical':true}");
         same("/v3/kv/range", "{'key':" + A + ",'revision':" + first + "}");
         same("/v3/kv/range", "{}");

@@ -194,7 +194,9 @@ final class RandomSequence {
 
     /** Compares errors without their status code, which is a listed difference for locks and elections. */
     private void sameText(Message request, Function<EtcdConnection, Message> call) {
-        servers.same(KeyComparison.describe(request), server -> CallResult.of(() -> call.apply(server))
-                .replaceFirst("^[A-Z_]+: etcdserver: ", "etcdserver: "));
+        servers.same(
+                KeyComparison.describe(request),
+                server ->
+                        CallResult.of(() -> call.apply(server)).replaceFirst("^[A-Z_]+: etcdserver: ", "etcdserver: "));
     }
 }

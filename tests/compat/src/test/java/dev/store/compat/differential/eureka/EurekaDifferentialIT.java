@@ -237,12 +237,14 @@ class EurekaDifferentialIT {
         comparison.differs("eureka-renewal-time", "a renewal", moves.apply(real), moves.apply(store));
 
         same(register("LEASE", "'instanceId':'short','leaseInfo':{'durationInSecs':1}"));
-        Await.until(Await.TIMEOUT, "the eviction", () -> !real.send(get("apps/LEASE"))
-                .body()
-                .contains("short"));
-        Await.until(Await.TIMEOUT, "the expiry", () -> store.send(get("apps/LEASE"))
-                .body()
-                .contains("DOWN"));
+        Await.until(
+                Await.TIMEOUT,
+                "the eviction",
+                () -> !real.send(get("apps/LEASE")).body().contains("short"));
+        Await.until(
+                Await.TIMEOUT,
+                "the expiry",
+                () -> store.send(get("apps/LEASE")).body().contains("DOWN"));
         differs("eureka-expired-lease", put("apps/LEASE/short"));
     }
 

@@ -27,20 +27,19 @@ final class RandomEurekaRequests {
         // Eureka shares overrides among equal ids of different applications.
         String id = application + pick(List.of("-1", ":two words#2"));
         String path = "apps/" + application + "/" + EurekaRequest.encode(id);
-        EurekaRequest request =
-                switch (random.nextInt(14)) {
-                    case 0, 1, 2 -> json(application, id);
-                    case 3 -> xml(application, id);
-                    case 4, 5 -> EurekaRequest.put(path + "?status=" + pick(STATUSES) + dirtyParameter());
-                    case 6, 7 -> EurekaRequest.put(path + "/status?value=" + pick(STATUSES) + dirtyParameter());
-                    case 8 -> EurekaRequest.delete(path + "/status?value=" + pick(STATUSES) + dirtyParameter());
-                    case 9 ->
-                        EurekaRequest.put(path + "/metadata?" + EurekaRequest.encode(pick(KEYS)) + "="
-                                + EurekaRequest.encode(pick(VALUES)));
-                    case 10 -> EurekaRequest.delete(path);
-                    case 11 -> EurekaRequest.get(pick(List.of(path, "instances/" + EurekaRequest.encode(id))));
-                    default -> EurekaRequest.get(pick(List.of("vips/", "svips/")) + EurekaRequest.encode(pick(VIPS)));
-                };
+        EurekaRequest request = switch (random.nextInt(14)) {
+            case 0, 1, 2 -> json(application, id);
+            case 3 -> xml(application, id);
+            case 4, 5 -> EurekaRequest.put(path + "?status=" + pick(STATUSES) + dirtyParameter());
+            case 6, 7 -> EurekaRequest.put(path + "/status?value=" + pick(STATUSES) + dirtyParameter());
+            case 8 -> EurekaRequest.delete(path + "/status?value=" + pick(STATUSES) + dirtyParameter());
+            case 9 ->
+                EurekaRequest.put(path + "/metadata?" + EurekaRequest.encode(pick(KEYS)) + "="
+                        + EurekaRequest.encode(pick(VALUES)));
+            case 10 -> EurekaRequest.delete(path);
+            case 11 -> EurekaRequest.get(pick(List.of(path, "instances/" + EurekaRequest.encode(id))));
+            default -> EurekaRequest.get(pick(List.of("vips/", "svips/")) + EurekaRequest.encode(pick(VIPS)));
+        };
         // In the XML of a single instance, Eureka shows some statuses as DOWN.
         if (request.path().contains("vips/") && random.nextBoolean()) {
             request = request.acceptingXml();
