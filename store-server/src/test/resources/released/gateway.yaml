@@ -1,4 +1,4 @@
-# A gateway that 4d6c3f63 accepts. Add to it for a later release, but change nothing.
+# A gateway that 3d4bafe04 accepts. Add to it for a later release, but change nothing.
 gateway: edge
 identity: front-door
 listeners:

@@ -29,7 +29,8 @@ class ReleasedLogTest {
                 "released-log-c3596341.gz",
                 "released-log-6bd8500a.gz",
                 "released-log-level-7.gz",
-                "released-log-4d6c3f63.gz"
+                "released-log-4d6c3f63.gz",
+                "released-log-3d4bafe04.gz"
             })
     void everyEntryOfAReleasedLogIsAppliedToTheSameState(String log) throws IOException {
         TestKeyspace test = new TestKeyspace(new MemoryStore());

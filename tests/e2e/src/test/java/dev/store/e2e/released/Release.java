@@ -38,7 +38,7 @@ record Release(Path directory) {
 
     /** The released commits, whose command output must also stay compatible. */
     static Stream<Release> promised() {
-        return Stream.of("f19ef70", "c3596341", "6bd8500a", "4d6c3f63")
+        return Stream.of("f19ef70", "c3596341", "6bd8500a", "4d6c3f63", "3d4bafe04")
                 .map(Release::shared)
                 .map(Release::new);
     }

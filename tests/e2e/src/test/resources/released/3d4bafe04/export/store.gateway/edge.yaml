@@ -1,0 +1,1 @@
+{listeners: [{port: 8080}], host: {name: shop.test, route: {target: {service: web}}}}

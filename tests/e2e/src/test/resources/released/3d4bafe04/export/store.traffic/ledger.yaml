@@ -1,0 +1,1 @@
+{tls: {mode: mutual}, authorization: {allow: [{from: web, methods: [GET]}]}}

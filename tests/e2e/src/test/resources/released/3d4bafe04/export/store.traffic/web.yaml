@@ -1,0 +1,1 @@
+subsets: [{name: new, version: '1.2'}]
