@@ -183,18 +183,22 @@ public record Distribution(Path home) {
     /**
      * The command line that starts the server's main class. The caller appends the arguments.
      *
-     * @param jars the directory of the server's jars
+     * @param jars the directory of the server's jars. Those of an earlier release run on the Java in the sibling directory {@code jvm}.
      * @param productMemory whether to use the product's default memory flags instead of the reduced ones
      */
     List<String> serverCommand(Path jars, List<Path> patches, boolean productMemory) {
-        List<String> command = new ArrayList<>(List.of(java()));
+        boolean released = !jars.equals(lib());
+        List<String> command = new ArrayList<>();
+        command.add(released ? jars.resolveSibling("jvm/bin/java").toString() : java());
         command.addAll(productMemory ? productMemory() : SMALL);
         // Test nodes are too short-lived to benefit from the C2 compiler.
         command.add("-XX:TieredStopAtLevel=1");
         // Most of the code that a start would compile never runs again.
         command.add("-XX:CompileThresholdScaling=3");
-        command.addAll(newerFlags());
-        if (patches.isEmpty() && jars.equals(lib())) {
+        if (!released) {
+            command.addAll(newerFlags());
+        }
+        if (patches.isEmpty() && !released) {
             // Any other class path invalidates the class archive.
             command.addAll(archiveFlags());
         }

@@ -234,7 +234,7 @@ public final class Node implements AutoCloseable {
         productMemory = true;
     }
 
-    /** From the next start on, the node runs the server in this directory of jars, such as that of an earlier release. */
+    /** From the next start on, the node runs the jars of this build, or those of the peer {@code store-release} on its Java. */
     public void useJars(Path lib) {
         jars = lib;
     }
@@ -448,10 +448,6 @@ public final class Node implements AutoCloseable {
         String section = "";
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             String[] path = setting.getKey().split("\\.", 2);
-            if (path[0].equals("zookeeper") && !jars.equals(distribution.lib())) {
-                // An earlier release would refuse to start with a setting that it does not know.
-                continue;
-            }
             if (!path[0].equals(section)) {
                 section = path[0];
                 text.append(section).append(":\n");

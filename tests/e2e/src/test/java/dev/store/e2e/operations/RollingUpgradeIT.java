@@ -20,6 +20,7 @@ import dev.store.harness.Node;
 import dev.store.harness.PeerProcess;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,13 +41,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the previous release beside this build, under load from the clients of both. No call may fail, and no member may stop. */
+/**
+ * Runs the previous release on Java 17 beside this build on the tests' Java, under load from the clients of both. No call may fail, and no
+ * member may stop.
+ */
 @Timeout(1_800)
 @Tag("essential")
 class RollingUpgradeIT {
     private static final int ROUNDS_PER_STEP = 5;
     private static final String HOLD = "cluster.max-feature-level";
     private static final int LOWEST_HOLD = 6;
+    private static final int PREVIOUS_JAVA = 17;
+    private static final Pattern FAILURE = Pattern.compile("FATAL|status=INTERNAL|damaged|cannot open the state");
 
     private final Path previous = PeerProcess.directory("store-release").resolve("lib");
     private final Path current = Distribution.find().lib();
@@ -66,6 +73,7 @@ class RollingUpgradeIT {
         cluster.nodes().forEach(node -> node.useJars(previous));
         cluster.nodes().forEach(Node::start);
         awaitReady();
+        cluster.nodes().forEach(node -> requireJava(node, previous));
         Path stop = cluster.directory().resolve("stop");
         try (PeerProcess load = startLoad(stop);
                 StoreClient client = StoreClient.builder()
@@ -92,7 +100,37 @@ class RollingUpgradeIT {
         }
         MemberHashes.requireEqual(cluster, Await.TIMEOUT);
         awaitReady();
-        assertThat(logs().lines()).noneMatch(line -> line.contains("FATAL") || line.contains("status=INTERNAL"));
+        requireCleanLogs();
+    }
+
+    @Test
+    void aMemberOfThePreviousReleaseInstallsASnapshotOfThisBuild() {
+        Node old = cluster.node("n1");
+        List<Node> upgraded = List.of(cluster.node("n2"), cluster.node("n3"));
+        old.useJars(previous);
+        for (Node node : upgraded) {
+            node.set(HOLD, Integer.toString(previousLevel));
+            node.set("snapshot.keep-log-entries", "0");
+        }
+        cluster.nodes().forEach(Node::start);
+        awaitReady();
+        awaitLevel(previousLevel);
+        assertThat(old.terminate(Await.TIMEOUT)).isZero();
+
+        // Only whole segments are purged, and each term starts a new one.
+        for (Node leader : List.of(upgraded.get(0), upgraded.get(1), upgraded.get(0))) {
+            lead(leader, upgraded);
+            store("put missed " + leader.name() + " --endpoints " + leader.clientEndpoint());
+        }
+        upgraded.forEach(node -> awaitSnapshot(node, upgraded));
+        old.start();
+        awaitReady();
+
+        MemberHashes.requireEqual(cluster, Await.TIMEOUT);
+        assertThat(old.logTail(Integer.MAX_VALUE)).containsPattern("snapshot at index \\d+ installed");
+        assertThat(store("get missed --serializable --endpoints " + old.clientEndpoint()))
+                .contains("n2");
+        requireCleanLogs();
     }
 
     /** A hold at the previous release's level has no effect while both builds have the same level, so this test uses a lower one. */
@@ -105,7 +143,7 @@ class RollingUpgradeIT {
         cluster.nodes().forEach(Node::start);
         awaitReady();
         for (Node leader : List.of(old, cluster.node("n3"))) {
-            lead(leader);
+            lead(leader, cluster.nodes());
             String polled = "feature level: " + LOWEST_HOLD + ", supported by all 3 members";
             await(polled, () -> leader.logTail(Integer.MAX_VALUE).contains(polled));
             awaitLevel(LOWEST_HOLD);
@@ -138,7 +176,6 @@ class RollingUpgradeIT {
         replaced.wipe();
         start(replaced, current, load);
         leadAndSnapshot(replaced, load);
-        cluster.nodes().forEach(this::awaitSnapshot);
 
         rollBack(first, load);
         leadAndSnapshot(first, load);
@@ -158,15 +195,19 @@ class RollingUpgradeIT {
         restart(node, current, load);
     }
 
+    /** The previous release must open table files and a snapshot that this build has written. */
     private void rollBack(Node node, PeerProcess load) {
+        Set<Path> before = tableFiles(node);
+        await("a new table file of " + node, () -> !before.containsAll(tableFiles(node)));
+        awaitSnapshot(node, cluster.nodes());
         node.unset(HOLD);
         restart(node, previous, load);
     }
 
     private void leadAndSnapshot(Node node, PeerProcess load) {
-        lead(node);
+        lead(node, cluster.nodes());
         awaitProgress(load);
-        awaitSnapshot(node);
+        awaitSnapshot(node, cluster.nodes());
         String status = store("status");
         assertThat(status).contains("n1", "n2", "n3");
         assertThat(status.contains("feature level: held at " + previousLevel))
@@ -210,13 +251,42 @@ class RollingUpgradeIT {
         node.useJars(jars);
         node.start();
         awaitReady();
+        requireJava(node, jars);
         awaitProgress(load);
     }
 
-    private void lead(Node node) {
+    private void requireJava(Node node, Path jars) {
+        Path java = Path.of(ProcessHandle.of(node.pid())
+                .flatMap(process -> process.info().command())
+                .orElseThrow());
+        int expected = jars.equals(previous) ? PREVIOUS_JAVA : Runtime.version().feature();
+        assertThat(java.resolveSibling("../release")).content().contains("JAVA_VERSION=\"" + expected);
+    }
+
+    /** A member that cannot read its files replaces them with its snapshot or with the others' state, which no client would notice. */
+    private void requireCleanLogs() {
+        assertThat(logs().lines().filter(FAILURE.asPredicate())).isEmpty();
+    }
+
+    /** RocksDB's table files in the node's live database. */
+    private static Set<Path> tableFiles(Node node) {
+        try (Stream<Path> databases = Files.list(node.data().resolve("db"))) {
+            return databases
+                    .map(database -> database.toFile().listFiles((parent, name) -> name.endsWith(".sst")))
+                    .flatMap(Stream::ofNullable)
+                    .flatMap(Stream::of)
+                    .map(File::toPath)
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list the database of " + node, e);
+        }
+    }
+
+    private void lead(Node node, List<Node> running) {
         TransferLeadershipRequest request =
                 TransferLeadershipRequest.newBuilder().setName(node.name()).build();
         await(
+                running,
                 node + " to lead",
                 () -> cluster.leader() == node
                         || node.client()
@@ -225,9 +295,12 @@ class RollingUpgradeIT {
                                 .isInitialized());
     }
 
-    private void awaitSnapshot(Node node) {
+    private void awaitSnapshot(Node node, List<Node> running) {
         long applied = node.client().awaitStatus().getLog().getAppliedIndex();
-        await("a snapshot of " + node, () -> node.client().status().getLog().getSnapshotIndex() >= applied);
+        await(
+                running,
+                "a snapshot of " + node,
+                () -> node.client().status().getLog().getSnapshotIndex() >= applied);
     }
 
     private void awaitReady() {
@@ -273,10 +346,14 @@ class RollingUpgradeIT {
                 .allMatch(HeartbeatOutcome.HEARTBEAT_OUTCOME_ALIVE::equals);
     }
 
-    /** Waits for a condition, and fails at once if a member exits. */
     private void await(String what, Supplier<Boolean> condition) {
+        await(cluster.nodes(), what, condition);
+    }
+
+    /** Waits for a condition, and fails at once if a member that should run exits. */
+    private static void await(List<Node> running, String what, Supplier<Boolean> condition) {
         Await.until(Await.TIMEOUT, what, () -> {
-            cluster.nodes().forEach(Node::requireRunning);
+            running.forEach(Node::requireRunning);
             return condition.get();
         });
     }
