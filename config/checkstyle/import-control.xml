@@ -69,6 +69,7 @@
     lives in core. Each service and adapter has one line below that lets it import its own packages.
   -->
   <subpackage name="server" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.released"/>
     <allow pkg="dev.store.network"/>
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.server"/>
@@ -117,6 +118,7 @@
   </subpackage>
 
   <subpackage name="cli" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.released"/>
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.cli"/>
     <!-- The generated messages of etcd, for `store migrate`. -->
@@ -168,6 +170,7 @@
   </subpackage>
 
   <subpackage name="e2e" strategyOnMismatch="allowed">
+    <allow pkg="dev.store.released"/>
     <allow pkg="dev.store.e2e"/>
     <allow pkg="dev.store.harness"/>
     <allow pkg="dev.store.api"/>

@@ -6,10 +6,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Terminal;
-import java.io.IOException;
+import dev.store.released.BreakingChanges;
+import dev.store.released.ReleasedLists;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,18 +18,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/**
- * Checks that scripts written for a released commit keep working. With {@code -Dreleased.record}, the commands of this
- * build are added to the recorded list. Do that once, when a commit is released.
- */
+/** Checks that scripts written for the current release keep working. {@link ReleasedLists} explains how to record a release. */
 class ReleasedCommandsTest {
-    private static final Path COMMANDS = Path.of("src", "test", "resources", "released", "commands.txt");
+    private static final String COMMANDS = "commands.txt";
 
     private final Set<String> lines = new TreeSet<>();
     private final Set<String> required = new TreeSet<>();
 
     @Test
-    void releasedCommandsAndFlagsAreAcceptedWithoutNewRequiredArguments() throws IOException {
+    void releasedCommandsAndFlagsAreAcceptedWithoutNewRequiredArguments() {
         describe(CommandTree.build(new CommandRun().context()));
         for (ErrorCode code : ErrorCode.values()) {
             lines.add("exit code of " + code + ": " + ExitCode.of(code));
@@ -47,19 +43,16 @@ class ReleasedCommandsTest {
                     .filter(method -> method.getDeclaringClass() == argument)
                     .forEach(method -> lines.add(method.toGenericString()));
         }
-        if (System.getProperty("released.record") != null) {
-            Set<String> all = new TreeSet<>(lines);
-            all.addAll(Files.readAllLines(COMMANDS));
-            Files.write(COMMANDS, all);
-        }
+        List<String> released = ReleasedLists.read(COMMANDS);
+        List<String> newlyRequired = required.stream()
+                .filter(line -> released.contains(line.substring(0, line.lastIndexOf(" demands "))))
+                .filter(line -> !released.contains(line))
+                .toList();
 
-        List<String> released = Files.readAllLines(COMMANDS);
-
-        assertThat(lines).containsAll(released);
-        assertThat(required)
-                .filteredOn(line -> released.contains(line.substring(0, line.lastIndexOf(" demands "))))
+        assertThat(ReleasedLists.unlisted(COMMANDS, newlyRequired, lines, BreakingChanges.read()))
                 .as("required arguments that a released command did not require")
-                .allSatisfy(line -> assertThat(released).contains(line));
+                .isEmpty();
+        assertThat(ReleasedLists.missing(COMMANDS, lines)).isEmpty();
     }
 
     private void describe(CommandLine command) {

@@ -2,7 +2,7 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.ReleasedLists;
+import dev.store.released.ReleasedLists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

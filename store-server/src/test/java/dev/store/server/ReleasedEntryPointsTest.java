@@ -2,13 +2,13 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.released.ReleasedLists;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.settings.EffectiveSettings;
 import dev.store.server.settings.NodeSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
-import dev.store.server.testing.ReleasedLists;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

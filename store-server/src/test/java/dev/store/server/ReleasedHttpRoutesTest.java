@@ -2,11 +2,11 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.released.ReleasedLists;
 import dev.store.server.console.api.ApiMethod;
 import dev.store.server.console.api.ApiMethods;
 import dev.store.server.core.http.ApiErrors;
 import dev.store.server.testing.OneNode;
-import dev.store.server.testing.ReleasedLists;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

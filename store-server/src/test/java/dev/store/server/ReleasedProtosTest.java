@@ -19,7 +19,7 @@ import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.LockOwnerRecord;
 import dev.store.raft.v1.RegionLinkRecord;
 import dev.store.raft.v1.ZnodeRecord;
-import dev.store.server.testing.ReleasedLists;
+import dev.store.released.ReleasedLists;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import java.io.IOException;

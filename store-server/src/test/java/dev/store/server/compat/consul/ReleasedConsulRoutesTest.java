@@ -2,7 +2,7 @@ package dev.store.server.compat.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.testing.ReleasedLists;
+import dev.store.released.ReleasedLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package dev.store.server.compat.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpMethod;
-import dev.store.server.testing.ReleasedLists;
+import dev.store.released.ReleasedLists;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.store.server.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.released.ReleasedLists;
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.testing.ReleasedLists;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -17,5 +17,14 @@ class ReleasedSettingsTest {
                 .collect(Collectors.toSet());
 
         assertThat(ReleasedLists.missing("settings.txt", now)).isEmpty();
+    }
+
+    @Test
+    void everyReleasedSettingKeepsItsDefault() {
+        Set<String> now = ServerSettings.CATALOG.settings().stream()
+                .map(setting -> setting.name() + " = '" + setting.defaultText() + "'")
+                .collect(Collectors.toSet());
+
+        assertThat(ReleasedLists.missing("setting-defaults.txt", now)).isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.Node;
 import dev.store.harness.StoreCommand;
+import dev.store.released.BreakingChanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests backward compatibility: the data of earlier commits opens completely, and commands still give compatible JSON
- * output and exit codes.
+ * output and exit codes, except where the changelog lists a breaking change.
  */
 @Timeout(1_800)
 @Tag("essential")
@@ -42,6 +43,8 @@ class ReleasedIT {
     /** The commands that run through {@code bin/store}, because they depend on its locale, class path or exit code. */
     private static final Pattern LAUNCHED =
             Pattern.compile("(put|get) names/|get absent|service register old |lock show |txn ");
+
+    private final OutputChanges changes = new OutputChanges(BreakingChanges.read());
 
     @TempDir
     Path directory;
@@ -131,7 +134,7 @@ class ReleasedIT {
             for (CommandOutput before : release.recordedOutputs("reads.txt")) {
                 if (before.command().startsWith("range") || before.command().startsWith("config list")) {
                     CommandOutput now = CommandOutput.of(store, before.command());
-                    assertThat(JsonCompatibility.missingShape(before.output(), now.output()))
+                    assertThat(changes.unlisted(before, now, JsonCompatibility::missingShape))
                             .as(now.line())
                             .isEmpty();
                 }
@@ -172,7 +175,7 @@ class ReleasedIT {
                     JsonObject output = before.output().getAsJsonObject();
                     output.remove(output.has("header_revision") ? "header_revision" : "revision");
                     CommandOutput now = CommandOutput.of(store, before.command());
-                    assertThat(JsonCompatibility.missingContent(before.output(), now.output()))
+                    assertThat(changes.unlisted(before, now, JsonCompatibility::missingContent))
                             .as(now.line())
                             .isEmpty();
                 }
@@ -221,11 +224,7 @@ class ReleasedIT {
             CommandOutput now = LAUNCHED.matcher(before.command()).lookingAt()
                     ? CommandOutput.of(launcher, before.command())
                     : CommandOutput.of(store, before.command());
-            if (now.exitCode() != before.exitCode()) {
-                differences.add(before.command() + ": exit code " + now.exitCode() + " (expected: " + before.exitCode()
-                        + ") " + now.output());
-            }
-            compare.apply(before.output(), now.output()).forEach(one -> differences.add(before.command() + ": " + one));
+            differences.addAll(changes.unlisted(before, now, compare));
         }
         assertThat(differences).isEmpty();
     }
