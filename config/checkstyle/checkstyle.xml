@@ -35,7 +35,7 @@
     <property name="checks" value="JavadocPackage|PackageName|ImportControl"/>
     <property name="files" value="/(store-dist/src/build|tests/compat/(clients|peers)|src/test/projects)/"/>
   </module>
-  <!-- A settings record that gains a component keeps its released constructor, however long that is. -->
+  <!-- The constructor of a settings record has a parameter for each of its settings. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="ParameterNumber"/>
     <property name="files" value="[\\/]server[\\/]settings[\\/]\w+Settings\.java$"/>

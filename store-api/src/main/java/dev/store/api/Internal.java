@@ -9,8 +9,7 @@ import java.lang.annotation.Target;
 /**
  * Marks code that is public only because several packages or modules of Store share it. Applications should not use it.
  *
- * <p>Internal code that has already been released keeps working. Internal code that is added later can change or
- * disappear in any release. On a package, the annotation applies to all of its types.
+ * <p>Internal code can change or disappear in any release. On a package, the annotation applies to all of its types.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
