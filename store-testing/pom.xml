@@ -134,7 +134,7 @@
         <configuration>
           <oldVersion>
             <file>
-              <path>${project.basedir}/src/test/released/4d6c3f63.jar</path>
+              <path>${project.basedir}/src/test/released/3d4bafe04.jar</path>
             </file>
           </oldVersion>
           <newVersion>
