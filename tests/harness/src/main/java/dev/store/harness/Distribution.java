@@ -176,6 +176,9 @@ public record Distribution(Path home) {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=0");
 
+    /** Netty, protobuf and RocksDB use native access and {@code sun.misc.Unsafe}, about which the JVM would print warnings. */
+    private static final List<String> ACCESS = List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
     /** Matches the line of {@code bin/store} that sets a server's default memory flags. Only a server sizes direct memory. */
     private static final Pattern FLAGS =
             Pattern.compile("^ *memory=\\((-X.+MaxDirectMemorySize.+)\\)$", Pattern.MULTILINE);
@@ -196,7 +199,7 @@ public record Distribution(Path home) {
         // Most of the code that a start would compile never runs again.
         command.add("-XX:CompileThresholdScaling=3");
         if (!released) {
-            command.addAll(newerFlags());
+            command.addAll(ACCESS);
         }
         if (patches.isEmpty() && !released) {
             // Any other class path invalidates the class archive.
@@ -211,16 +214,9 @@ public record Distribution(Path home) {
     /** The command line for a test's main class that runs servers in its own JVM. The caller appends the arguments. */
     public List<String> testCommand(List<Path> first, String main) {
         List<String> command = new ArrayList<>(List.of(java(), "-Xmx1g", "-XX:+UseSerialGC"));
-        command.addAll(newerFlags());
+        command.addAll(ACCESS);
         command.addAll(List.of("-cp", classPath(first), main));
         return command;
-    }
-
-    /** Flags that only JDK 24 and later accept. */
-    private static List<String> newerFlags() {
-        return Runtime.version().feature() < 24
-                ? List.of()
-                : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
     }
 
     private List<String> productMemory() {
@@ -246,9 +242,7 @@ public record Distribution(Path home) {
             return List.of();
         }
         // Suppress the JVM's warning that a rebuild has made the archive stale.
-        return Runtime.version().feature() < 25
-                ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off")
-                : List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
+        return List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
     }
 
     /**
