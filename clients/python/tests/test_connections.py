@@ -3,7 +3,6 @@
 import socket
 import time
 
-import grpc
 import pytest
 from network import Balancer, issue
 from store_client import Client, StoreError, _certificate, _retries
@@ -226,10 +225,6 @@ def test_a_damaged_certificate_is_only_a_value_error(node):
             assert str(error)
 
 
-def test_an_ed25519_certificate_works_or_is_refused_at_once(node, user, tmp_path):
-    with Client(**issue(node, tmp_path, user(), 1000, "ed25519")) as client:
-        if grpc.__version__.startswith("1.49."):
-            assert client.put("k", "v")
-        else:
-            with fails("UNAUTHENTICATED", "cannot sign with the Ed25519 key"):
-                client.put("k", "v")
+def test_an_ed25519_certificate_is_refused_at_once(node, user, tmp_path):
+    with Client(**issue(node, tmp_path, user(), 1000, "ed25519")) as client, fails("UNAUTHENTICATED", "cannot sign with the Ed25519 key"):
+        client.put("k", "v")

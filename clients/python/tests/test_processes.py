@@ -7,12 +7,10 @@ import socket
 from contextlib import contextmanager
 from urllib.request import urlopen
 
-import grpc
 import pytest
 from support import LONG, PROJECT, eventually, python
 
 PROGRAMS = PROJECT / "tests/programs"
-OLD = grpc.__version__.startswith("1.49.")  # Its forked children cannot use gRPC.
 PRELUDE = """
 import signal, sys, threading, time, store_client
 signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -41,16 +39,8 @@ leads.wait()
     assert "Traceback" not in capfd.readouterr().err
 
 
-@pytest.mark.parametrize("closes", ["", "import atexit; atexit.register(client.close)"], ids=["alone", "atexit"])
-def test_an_exit_needs_no_new_thread(admin, closes):
-    """Behaves as Python 3.12.0 to 3.12.2 do."""
-    script = f"""{closes}
-import atexit
-def forbid_threads():
-    sys.version_info, threading.Thread.start, threading.main_thread().is_alive = (3, 12, 1), None, bool
-atexit.register(forbid_threads)
-"""
-    with python("-c", PRELUDE + RESOURCES + script) as process:
+def test_an_atexit_function_can_close_the_client(admin):
+    with python("-c", PRELUDE + RESOURCES + "import atexit; atexit.register(client.close)") as process:
         assert process.wait(LONG) == 0
     assert not admin.call("Lease.List").leases
 
@@ -138,10 +128,7 @@ def test_gunicorn_with_a_client_that_the_master_has_not_used(admin, gunicorn, ar
 
 def test_gunicorn_with_a_master_that_calls_and_registers(admin, gunicorn):
     with gunicorn("used", "--preload", "-c", PROJECT / "examples/gunicorn_config.py") as responses:
-        if OLD:
-            assert all("omit --preload" in response for response in responses)
-        else:
-            assert responses == ["hello"] * admin.client.get("requests").version
+        assert responses == ["hello"] * admin.client.get("requests").version
         eventually(lambda: admin.registered("checkout"))
     assert not admin.registered("checkout")
 
@@ -199,14 +186,13 @@ signal.pause()
         eventually((tmp_path / f"{parent}-2").exists)
         admin.client.register("s", "127.0.0.1", 1)
         assert all(admin.receipts() in ([], [(0, "")], [(1, "")]) for _ in range(50))
-        os.kill(int(child), signal.SIGKILL if OLD else signal.SIGCONT)
-        eventually(lambda: admin.receipts() == [(2, "")] * (1 if OLD else 2))
-        if not OLD:
-            assert (tmp_path / f"{child}-2").exists() and not (tmp_path / f"{child}-1").exists()
-            eventually((tmp_path / "instances").exists)
+        os.kill(int(child), signal.SIGCONT)
+        eventually(lambda: admin.receipts() == [(2, "")] * 2)
+        assert (tmp_path / f"{child}-2").exists() and not (tmp_path / f"{child}-1").exists()
+        eventually((tmp_path / "instances").exists)
 
 
-@pytest.mark.parametrize("preload", [[]] if OLD else [[], ["--preload"]], ids=str)
+@pytest.mark.parametrize("preload", [[], ["--preload"]], ids=str)
 def test_gunicorn_workers_have_the_version_that_the_status_shows(admin, tmp_path, preload):
     admin.publish("1")
     with socket.create_server(("127.0.0.1", 0)) as reserved:
@@ -224,9 +210,8 @@ def test_gunicorn_workers_have_the_version_that_the_status_shows(admin, tmp_path
 def test_celery_tasks_have_the_version_that_the_status_shows(admin, tmp_path):
     admin.publish("1")
     (broker := tmp_path / "broker").mkdir()
-    # Without fork support in gRPC, the guide prescribes threads.
-    options = ["-c", 2, "-P", "threads" if OLD else "prefork", "--without-mingle", "--without-gossip"]
-    celery, rows = ["-m", "celery", "--workdir", PROGRAMS, "-A", "tasks"], 1 if OLD else 3
+    options = ["-c", 2, "-P", "prefork", "--without-mingle", "--without-gossip"]
+    celery, rows = ["-m", "celery", "--workdir", PROGRAMS, "-A", "tasks"], 3
     with python(*celery, "worker", *options, BROKER=str(broker), C_FORCE_ROOT="1"):
         eventually(lambda: len(admin.receipts()) == rows)
         admin.publish("2")
@@ -242,14 +227,14 @@ def test_uvicorn_stays_registered_until_its_last_worker_exits(admin):
 
     options = ["--app-dir", PROGRAMS, "--port", 0, "--workers", 2, "--lifespan", "on", "lifespan:application"]
     # If uvicorn pings a worker while that exits, it waits for the whole timeout before it starts another one.
-    healthcheck = [] if OLD else ["--timeout-worker-healthcheck", int(LONG) // 3]
+    healthcheck = ["--timeout-worker-healthcheck", int(LONG) // 3]
     with python("-m", "uvicorn", *options, *healthcheck) as server:
         eventually(lambda: len(workers()) == 2)
         created = admin.registered()[0].create_revision
         os.kill(stopped := max(workers()), signal.SIGTERM)
         eventually(lambda: stopped not in workers())
         assert admin.registered()[0].create_revision == created
-        eventually(lambda: OLD or len(workers()) == 2)  # The old uvicorn does not replace a worker.
+        eventually(lambda: len(workers()) == 2)
         server.terminate()
         server.wait(LONG)
     assert not admin.registered()

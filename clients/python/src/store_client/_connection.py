@@ -18,8 +18,8 @@ from google.protobuf.empty_pb2 import Empty
 from google.protobuf.message import Message
 
 from ._addresses import Addresses, is_literal
-from ._errors import MovedError, StoreError, client_closed
-from ._process import Process, can_start_threads
+from ._errors import MovedError, StoreError
+from ._process import Process
 from ._settings import Metadata, Settings, Tls
 from ._status import translate
 from ._threads import Signal, wake
@@ -192,10 +192,6 @@ class Connection:
                 await self.changed.wait(self._looked_up, timeout)
                 self._open()
                 timeout -= time.monotonic() - started
-            if not can_start_threads():
-                if self.long_lived:
-                    raise client_closed()
-                return method.parse(self._exchange(method, request, timeout, metadata))
             if not method.write and not self.long_lived and self._reader_busy.acquire(blocking=False):
                 return method.parse(await self._call_on_reader(method, request, timeout, metadata))
             return method.parse(await self._call_in_background(method, request, timeout, metadata))
@@ -248,8 +244,6 @@ class Connection:
 
     def stream(self, method: Method[R], requests: Requests, metadata: Metadata) -> "Stream[R]":
         """Opens a stream that sends the requests in the queue, until it finds None. A call must come first."""
-        if not can_start_threads():
-            raise client_closed()
         try:
             start = self._channel.stream_stream(method.path)
             return Stream(self, method, start(iter(requests.get, None), metadata=metadata), requests)

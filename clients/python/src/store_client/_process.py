@@ -21,8 +21,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Protocol
 
-import grpc
-
 from ._forks import Descriptor, Family
 from ._threads import Signal
 
@@ -101,8 +99,6 @@ class Process:
             finally:
                 self._threads.discard(threading.current_thread())
 
-        if not can_start_threads():
-            return function()
         with self.lock:
             if not self.exiting:
                 thread = threading.Thread(target=run, name="store-grpc", daemon=True)
@@ -170,11 +166,6 @@ class Process:
                 thread.join(max(0, deadline - time.monotonic()))
 
 
-def can_start_threads() -> bool:
-    """Python 3.12.0 to 3.12.2 start no thread once the main thread has ended, as in an atexit function."""
-    return not (3, 12) <= sys.version_info < (3, 12, 3) or threading.main_thread().is_alive()
-
-
 def _hook_multiprocessing() -> None:
     """A child of multiprocessing may exit without running the atexit functions."""
     if (util := sys.modules.get("multiprocessing.util")) and sys.modules["multiprocessing"].parent_process():
@@ -184,8 +175,8 @@ def _hook_multiprocessing() -> None:
 def _missing_fork_support() -> str:
     if os.environ.get("GRPC_ENABLE_FORK_SUPPORT", "").lower() in ("0", "false", "no"):
         return "GRPC_ENABLE_FORK_SUPPORT is off"
-    if not _TASKS.is_dir() or [int(part) for part in grpc.__version__.split(".")[:2]] < [1, 83]:
-        return "that needs Linux and grpcio 1.83 or newer"
+    if not _TASKS.is_dir():
+        return "that needs Linux"
     return ""
 
 

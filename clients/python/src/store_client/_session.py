@@ -57,7 +57,7 @@ class Session(Calls):
         self._tasks: set[asyncio.Task[Any]] = set()
 
     def _start_monitor(self) -> None:
-        if not self._monitored and _process.can_start_threads():
+        if not self._monitored:
             self._monitored = True
             # The first call would otherwise wait for the private loop and for its thread to start.
             _thread.start_new_thread(self._monitor_after_tick, ())
@@ -65,7 +65,7 @@ class Session(Calls):
     def _monitor_after_tick(self) -> None:
         if not self.changed.block(lambda: self.closed, TICK_SECONDS):
             with suppress(RuntimeError), self.process.lock:  # The interpreter may be exiting.
-                if not self.closed and _process.can_start_threads():
+                if not self.closed:
                     self.submit(Monitor(self.members).run)
 
     def open(self, resource: "Resource") -> None:
@@ -150,11 +150,7 @@ class Session(Calls):
         with self.process.lock:
             if not self._closing:
                 self._closing = True
-                if self._loop or _process.can_start_threads():
-                    self.submit(self._close)
-                else:
-                    self.members.close()
-                    self.closed = True
+                self.submit(self._close)
 
     async def _close(self) -> None:
         await asyncio.gather(*(resource.shut_down() for resource in self.resources.copy()), return_exceptions=True)

@@ -5,11 +5,9 @@ import os
 import sys
 from unittest import TestCase
 
-import grpc
 from store_client import Client, aio
 
 SUPPORT = os.environ.get("GRPC_ENABLE_FORK_SUPPORT")
-OLD = grpc.__version__.startswith("1.49.")
 
 raises = TestCase().assertRaisesRegex
 client, async_client = Client(), aio.Client()
@@ -25,7 +23,7 @@ def child():
     for use in (watch.next, lock.wait_lost, lambda: own.current):
         with raises(RuntimeError, "parent process"):
             use()
-    if SUPPORT == "0" or OLD:
+    if SUPPORT == "0":
         for use in (client.get, client.watch):
             with raises(RuntimeError, "make the first call after the fork"):
                 use("k")
@@ -46,7 +44,7 @@ for count in range(1, int(sys.argv[1]) + 1):
         child()
         sys.exit()
     code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
-    assert code == 0 or (OLD and SUPPORT == "1" and code == os.EX_USAGE)  # Old gRPC's own handler can end the child.
+    assert code == 0
     client.put("k", "v", fence=lock.fence)
     assert watch.next(90).entry.version == count
     assert client.instances("s").current

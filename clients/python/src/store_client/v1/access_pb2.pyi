@@ -10,29 +10,30 @@ roles.
 Permissions are the same on all members, and take effect at the revision at which they were changed. Every write is
 authorized when it is applied, against the permissions at its position in the Raft log.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _AccessKind:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _AccessKindEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_AccessKind.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _AccessKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AccessKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ACCESS_KIND_UNSPECIFIED: _AccessKind.ValueType  # 0
     ACCESS_KIND_KEYS: _AccessKind.ValueType  # 1
     """The key-value API, including leases and watches. The resource names are keys."""
@@ -63,14 +64,14 @@ ACCESS_KIND_CLUSTER: AccessKind.ValueType  # 5
 """Members, snapshots, compaction and metrics. Cluster-wide: has no resource names and no namespace."""
 ACCESS_KIND_ACCESS: AccessKind.ValueType  # 6
 """Users, roles, tokens and quotas. Cluster-wide: has no resource names and no namespace."""
-global___AccessKind = AccessKind
+Global___AccessKind: _TypeAlias = AccessKind  # noqa: Y015
 
 class _AccessAction:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _AccessActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_AccessAction.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _AccessActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AccessAction.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ACCESS_ACTION_UNSPECIFIED: _AccessAction.ValueType  # 0
     ACCESS_ACTION_READ: _AccessAction.ValueType  # 1
     """Read, list, watch, resolve and subscribe."""
@@ -105,14 +106,14 @@ ACCESS_ACTION_APPROVE: AccessAction.ValueType  # 5
 """Approve or reject the change requests of other principals for configuration entries."""
 ACCESS_ACTION_OVERRIDE: AccessAction.ValueType  # 6
 """Change configuration entries without a required approval, and remove approval rules."""
-global___AccessAction = AccessAction
+Global___AccessAction: _TypeAlias = AccessAction  # noqa: Y015
 
 class _AccessMode:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _AccessModeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_AccessMode.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _AccessModeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AccessMode.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ACCESS_MODE_OFF: _AccessMode.ValueType  # 0
     """Access control is off: every request is allowed."""
     ACCESS_MODE_OBSERVE: _AccessMode.ValueType  # 1
@@ -128,1221 +129,1445 @@ ACCESS_MODE_OBSERVE: AccessMode.ValueType  # 1
 """Every request is allowed, but requests that would be denied are logged and counted."""
 ACCESS_MODE_ENFORCE: AccessMode.ValueType  # 2
 """Access control is enforced."""
-global___AccessMode = AccessMode
+Global___AccessMode: _TypeAlias = AccessMode  # noqa: Y015
 
-@typing_extensions.final
-class Grant(google.protobuf.message.Message):
+@_typing.final
+class Grant(_message.Message):
     """A permission. It allows a request only if all of its fields match the request."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    ACTIONS_FIELD_NUMBER: builtins.int
-    NAMES_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    ACTIONS_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """A namespace, a namespace prefix followed by `*`, or `*` for all namespaces. Empty means "default". Ignored for
     CLUSTER and ACCESS.
     """
-    kind: global___AccessKind.ValueType
+    kind: Global___AccessKind.ValueType
     """Required."""
-    @property
-    def actions(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[global___AccessAction.ValueType]:
+    @_builtins.property
+    def actions(self) -> _containers.RepeatedScalarFieldContainer[Global___AccessAction.ValueType]:
         """At least one action is required."""
-    @property
-    def names(self) -> store_client.v1.common_pb2.KeySelector:
+
+    @_builtins.property
+    def names(self) -> _common_pb2.KeySelector:
         """The resource names that the grant covers: one name, a prefix or a span. If not set, it covers all names."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        kind: global___AccessKind.ValueType = ...,
-        actions: collections.abc.Iterable[global___AccessAction.ValueType] | None = ...,
-        names: store_client.v1.common_pb2.KeySelector | None = ...,
+        namespace: _builtins.str = ...,
+        kind: Global___AccessKind.ValueType = ...,
+        actions: _abc.Iterable[Global___AccessAction.ValueType] | None = ...,
+        names: _common_pb2.KeySelector | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_names", b"_names", "names", b"names"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_names", b"_names", "actions", b"actions", "kind", b"kind", "names", b"names", "namespace", b"namespace"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_names", b"_names"]) -> typing_extensions.Literal["names"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_names", b"_names", "names", b"names"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_names", b"_names", "actions", b"actions", "kind", b"kind", "names", b"names", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__names: _TypeAlias = _typing.Literal["names"]  # noqa: Y015
+    _WhichOneofArgType__names: _TypeAlias = _typing.Literal["_names", b"_names"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__names) -> _WhichOneofReturnType__names | None: ...
 
-global___Grant = Grant
+Global___Grant: _TypeAlias = Grant  # noqa: Y015
 
-@typing_extensions.final
-class AccessUser(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AccessUser(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    HAS_PASSWORD_FIELD_NUMBER: builtins.int
-    CREATED_AT_MS_FIELD_NUMBER: builtins.int
-    MODIFIED_AT_MS_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    HAS_PASSWORD_FIELD_NUMBER: _builtins.int
+    CREATED_AT_MS_FIELD_NUMBER: _builtins.int
+    MODIFIED_AT_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """1 to 255 characters of a-z, A-Z, 0-9 and `. _ - @ + : | / =`, not starting with `system:`, `token:` or `idp:`.
     Callers without a credential run as the user "anonymous".
     """
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Names of the user's roles, in order."""
-    has_password: builtins.bool
+    has_password: _builtins.bool
     """Whether the user can log in with a password."""
-    created_at_ms: builtins.int
+    created_at_ms: _builtins.int
     """When the user was created and last modified, in ms since 1970."""
-    modified_at_ms: builtins.int
+    modified_at_ms: _builtins.int
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Names of the user's roles, in order."""
+
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        roles: collections.abc.Iterable[builtins.str] | None = ...,
-        has_password: builtins.bool = ...,
-        created_at_ms: builtins.int = ...,
-        modified_at_ms: builtins.int = ...,
+        name: _builtins.str = ...,
+        roles: _abc.Iterable[_builtins.str] | None = ...,
+        has_password: _builtins.bool = ...,
+        created_at_ms: _builtins.int = ...,
+        modified_at_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["created_at_ms", b"created_at_ms", "has_password", b"has_password", "modified_at_ms", b"modified_at_ms", "name", b"name", "roles", b"roles"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["created_at_ms", b"created_at_ms", "has_password", b"has_password", "modified_at_ms", b"modified_at_ms", "name", b"name", "roles", b"roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AccessUser = AccessUser
+Global___AccessUser: _TypeAlias = AccessUser  # noqa: Y015
 
-@typing_extensions.final
-class AccessRole(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AccessRole(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    GRANTS_FIELD_NUMBER: builtins.int
-    BUILT_IN_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    GRANTS_FIELD_NUMBER: _builtins.int
+    BUILT_IN_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """1 to 64 characters of a-z, A-Z, 0-9 and `. _ - @ +`. "reader", "writer", "operator" and "administrator" are built in."""
-    @property
-    def grants(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Grant]: ...
-    built_in: builtins.bool
+    built_in: _builtins.bool
+    @_builtins.property
+    def grants(self) -> _containers.RepeatedCompositeFieldContainer[Global___Grant]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        grants: collections.abc.Iterable[global___Grant] | None = ...,
-        built_in: builtins.bool = ...,
+        name: _builtins.str = ...,
+        grants: _abc.Iterable[Global___Grant] | None = ...,
+        built_in: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["built_in", b"built_in", "grants", b"grants", "name", b"name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["built_in", b"built_in", "grants", b"grants", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AccessRole = AccessRole
+Global___AccessRole: _TypeAlias = AccessRole  # noqa: Y015
 
-@typing_extensions.final
-class AccessToken(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AccessToken(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    EXPIRES_AT_MS_FIELD_NUMBER: builtins.int
-    CREATED_AT_MS_FIELD_NUMBER: builtins.int
-    CREATED_BY_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    EXPIRES_AT_MS_FIELD_NUMBER: _builtins.int
+    CREATED_AT_MS_FIELD_NUMBER: _builtins.int
+    CREATED_BY_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """The name of the token, which authenticates as the principal `token:NAME`. Same syntax as a role name."""
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    expires_at_ms: builtins.int
+    expires_at_ms: _builtins.int
     """When the token expires, in ms since 1970; 0 means never."""
-    created_at_ms: builtins.int
-    created_by: builtins.str
+    created_at_ms: _builtins.int
+    created_by: _builtins.str
     """The principal that created the token."""
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        roles: collections.abc.Iterable[builtins.str] | None = ...,
-        expires_at_ms: builtins.int = ...,
-        created_at_ms: builtins.int = ...,
-        created_by: builtins.str = ...,
+        name: _builtins.str = ...,
+        roles: _abc.Iterable[_builtins.str] | None = ...,
+        expires_at_ms: _builtins.int = ...,
+        created_at_ms: _builtins.int = ...,
+        created_by: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["created_at_ms", b"created_at_ms", "created_by", b"created_by", "expires_at_ms", b"expires_at_ms", "name", b"name", "roles", b"roles"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["created_at_ms", b"created_at_ms", "created_by", b"created_by", "expires_at_ms", b"expires_at_ms", "name", b"name", "roles", b"roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AccessToken = AccessToken
+Global___AccessToken: _TypeAlias = AccessToken  # noqa: Y015
 
-@typing_extensions.final
-class LoginRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LoginRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    USER_FIELD_NUMBER: builtins.int
-    PASSWORD_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    user: builtins.str
-    password: builtins.str
-    ttl_ms: builtins.int
+    USER_FIELD_NUMBER: _builtins.int
+    PASSWORD_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    user: _builtins.str
+    password: _builtins.str
+    ttl_ms: _builtins.int
     """Lifetime of the token, 1 minute to 30 days; 0 means 12 hours."""
     def __init__(
         self,
         *,
-        user: builtins.str = ...,
-        password: builtins.str = ...,
-        ttl_ms: builtins.int = ...,
+        user: _builtins.str = ...,
+        password: _builtins.str = ...,
+        ttl_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["password", b"password", "ttl_ms", b"ttl_ms", "user", b"user"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["password", b"password", "ttl_ms", b"ttl_ms", "user", b"user"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LoginRequest = LoginRequest
+Global___LoginRequest: _TypeAlias = LoginRequest  # noqa: Y015
 
-@typing_extensions.final
-class ChangePasswordRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangePasswordRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    USER_FIELD_NUMBER: builtins.int
-    PASSWORD_FIELD_NUMBER: builtins.int
-    NEW_PASSWORD_FIELD_NUMBER: builtins.int
-    user: builtins.str
-    password: builtins.str
+    USER_FIELD_NUMBER: _builtins.int
+    PASSWORD_FIELD_NUMBER: _builtins.int
+    NEW_PASSWORD_FIELD_NUMBER: _builtins.int
+    user: _builtins.str
+    password: _builtins.str
     """The current password."""
-    new_password: builtins.str
+    new_password: _builtins.str
     def __init__(
         self,
         *,
-        user: builtins.str = ...,
-        password: builtins.str = ...,
-        new_password: builtins.str = ...,
+        user: _builtins.str = ...,
+        password: _builtins.str = ...,
+        new_password: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["new_password", b"new_password", "password", b"password", "user", b"user"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["new_password", b"new_password", "password", b"password", "user", b"user"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangePasswordRequest = ChangePasswordRequest
+Global___ChangePasswordRequest: _TypeAlias = ChangePasswordRequest  # noqa: Y015
 
-@typing_extensions.final
-class ChangePasswordResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangePasswordResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangePasswordResponse = ChangePasswordResponse
+Global___ChangePasswordResponse: _TypeAlias = ChangePasswordResponse  # noqa: Y015
 
-@typing_extensions.final
-class LoginResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LoginResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    EXPIRES_AT_MS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    token: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    EXPIRES_AT_MS_FIELD_NUMBER: _builtins.int
+    token: _builtins.str
     """Send it in the header `authorization: Bearer TOKEN`."""
-    expires_at_ms: builtins.int
+    expires_at_ms: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        token: builtins.str = ...,
-        expires_at_ms: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        token: _builtins.str = ...,
+        expires_at_ms: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["expires_at_ms", b"expires_at_ms", "header", b"header", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expires_at_ms", b"expires_at_ms", "header", b"header", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LoginResponse = LoginResponse
+Global___LoginResponse: _TypeAlias = LoginResponse  # noqa: Y015
 
-@typing_extensions.final
-class LogoutRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LogoutRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LogoutRequest = LogoutRequest
+Global___LogoutRequest: _TypeAlias = LogoutRequest  # noqa: Y015
 
-@typing_extensions.final
-class LogoutResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LogoutResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LogoutResponse = LogoutResponse
+Global___LogoutResponse: _TypeAlias = LogoutResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListOidcProvidersRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListOidcProvidersRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListOidcProvidersRequest = ListOidcProvidersRequest
+Global___ListOidcProvidersRequest: _TypeAlias = ListOidcProvidersRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListOidcProvidersResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListOidcProvidersResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    PROVIDERS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def providers(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    PROVIDERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def providers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The names of the providers that have a client id, in the order of the providers file."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        providers: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        providers: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "providers", b"providers"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "providers", b"providers"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListOidcProvidersResponse = ListOidcProvidersResponse
+Global___ListOidcProvidersResponse: _TypeAlias = ListOidcProvidersResponse  # noqa: Y015
 
-@typing_extensions.final
-class OidcAttempt(google.protobuf.message.Message):
+@_typing.final
+class OidcAttempt(_message.Message):
     """A login that has been started. The client keeps it secret until the browser returns from the provider."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PROVIDER_FIELD_NUMBER: builtins.int
-    REDIRECT_URI_FIELD_NUMBER: builtins.int
-    STATE_FIELD_NUMBER: builtins.int
-    NONCE_FIELD_NUMBER: builtins.int
-    CODE_VERIFIER_FIELD_NUMBER: builtins.int
-    provider: builtins.str
-    redirect_uri: builtins.str
-    state: builtins.str
+    PROVIDER_FIELD_NUMBER: _builtins.int
+    REDIRECT_URI_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    NONCE_FIELD_NUMBER: _builtins.int
+    CODE_VERIFIER_FIELD_NUMBER: _builtins.int
+    provider: _builtins.str
+    redirect_uri: _builtins.str
+    state: _builtins.str
     """The provider's response has the same value in its parameter `state`."""
-    nonce: builtins.str
-    code_verifier: builtins.str
+    nonce: _builtins.str
+    code_verifier: _builtins.str
     def __init__(
         self,
         *,
-        provider: builtins.str = ...,
-        redirect_uri: builtins.str = ...,
-        state: builtins.str = ...,
-        nonce: builtins.str = ...,
-        code_verifier: builtins.str = ...,
+        provider: _builtins.str = ...,
+        redirect_uri: _builtins.str = ...,
+        state: _builtins.str = ...,
+        nonce: _builtins.str = ...,
+        code_verifier: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["code_verifier", b"code_verifier", "nonce", b"nonce", "provider", b"provider", "redirect_uri", b"redirect_uri", "state", b"state"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code_verifier", b"code_verifier", "nonce", b"nonce", "provider", b"provider", "redirect_uri", b"redirect_uri", "state", b"state"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___OidcAttempt = OidcAttempt
+Global___OidcAttempt: _TypeAlias = OidcAttempt  # noqa: Y015
 
-@typing_extensions.final
-class OidcTokens(google.protobuf.message.Message):
+@_typing.final
+class OidcTokens(_message.Message):
     """The result of a login at an identity provider."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ID_TOKEN_FIELD_NUMBER: builtins.int
-    REFRESH_TOKEN_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    id_token: builtins.str
+    ID_TOKEN_FIELD_NUMBER: _builtins.int
+    REFRESH_TOKEN_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    id_token: _builtins.str
     """Send it in the header `authorization: Bearer TOKEN`."""
-    refresh_token: builtins.str
+    refresh_token: _builtins.str
     """Replaces the previous refresh token. Empty if the provider issues none."""
-    ttl_ms: builtins.int
+    ttl_ms: _builtins.int
     """The remaining lifetime of the ID token. It is relative, because the client's clock may be wrong."""
     def __init__(
         self,
         *,
-        id_token: builtins.str = ...,
-        refresh_token: builtins.str = ...,
-        ttl_ms: builtins.int = ...,
+        id_token: _builtins.str = ...,
+        refresh_token: _builtins.str = ...,
+        ttl_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["id_token", b"id_token", "refresh_token", b"refresh_token", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["id_token", b"id_token", "refresh_token", b"refresh_token", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___OidcTokens = OidcTokens
+Global___OidcTokens: _TypeAlias = OidcTokens  # noqa: Y015
 
-@typing_extensions.final
-class StartOidcLoginRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class StartOidcLoginRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PROVIDER_FIELD_NUMBER: builtins.int
-    REDIRECT_URI_FIELD_NUMBER: builtins.int
-    provider: builtins.str
+    PROVIDER_FIELD_NUMBER: _builtins.int
+    REDIRECT_URI_FIELD_NUMBER: _builtins.int
+    provider: _builtins.str
     """May be empty if only one provider has a client id."""
-    redirect_uri: builtins.str
+    redirect_uri: _builtins.str
     """The http(s) URL to which the provider sends the browser, without a query or fragment. The provider accepts only the
     URLs that are registered for the client.
     """
     def __init__(
         self,
         *,
-        provider: builtins.str = ...,
-        redirect_uri: builtins.str = ...,
+        provider: _builtins.str = ...,
+        redirect_uri: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["provider", b"provider", "redirect_uri", b"redirect_uri"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["provider", b"provider", "redirect_uri", b"redirect_uri"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___StartOidcLoginRequest = StartOidcLoginRequest
+Global___StartOidcLoginRequest: _TypeAlias = StartOidcLoginRequest  # noqa: Y015
 
-@typing_extensions.final
-class StartOidcLoginResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class StartOidcLoginResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    AUTHORIZATION_URL_FIELD_NUMBER: builtins.int
-    ATTEMPT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    authorization_url: builtins.str
-    @property
-    def attempt(self) -> global___OidcAttempt: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    AUTHORIZATION_URL_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    authorization_url: _builtins.str
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def attempt(self) -> Global___OidcAttempt: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        authorization_url: builtins.str = ...,
-        attempt: global___OidcAttempt | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        authorization_url: _builtins.str = ...,
+        attempt: Global___OidcAttempt | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["attempt", b"attempt", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["attempt", b"attempt", "authorization_url", b"authorization_url", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "authorization_url", b"authorization_url", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___StartOidcLoginResponse = StartOidcLoginResponse
+Global___StartOidcLoginResponse: _TypeAlias = StartOidcLoginResponse  # noqa: Y015
 
-@typing_extensions.final
-class FinishOidcLoginRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class FinishOidcLoginRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ATTEMPT_FIELD_NUMBER: builtins.int
-    QUERY_FIELD_NUMBER: builtins.int
-    @property
-    def attempt(self) -> global___OidcAttempt: ...
-    query: builtins.str
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    QUERY_FIELD_NUMBER: _builtins.int
+    query: _builtins.str
     """The query with which the browser arrived at the redirect URI, still URL-encoded and without the `?`."""
+    @_builtins.property
+    def attempt(self) -> Global___OidcAttempt: ...
     def __init__(
         self,
         *,
-        attempt: global___OidcAttempt | None = ...,
-        query: builtins.str = ...,
+        attempt: Global___OidcAttempt | None = ...,
+        query: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["attempt", b"attempt"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["attempt", b"attempt", "query", b"query"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "query", b"query"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___FinishOidcLoginRequest = FinishOidcLoginRequest
+Global___FinishOidcLoginRequest: _TypeAlias = FinishOidcLoginRequest  # noqa: Y015
 
-@typing_extensions.final
-class FinishOidcLoginResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class FinishOidcLoginResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TOKENS_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def tokens(self) -> global___OidcTokens: ...
-    principal: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    TOKENS_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
     """The principal that the ID token authenticates."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def tokens(self) -> Global___OidcTokens: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        tokens: global___OidcTokens | None = ...,
-        principal: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        tokens: Global___OidcTokens | None = ...,
+        principal: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "tokens", b"tokens"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "principal", b"principal", "tokens", b"tokens"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "tokens", b"tokens"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "principal", b"principal", "tokens", b"tokens"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___FinishOidcLoginResponse = FinishOidcLoginResponse
+Global___FinishOidcLoginResponse: _TypeAlias = FinishOidcLoginResponse  # noqa: Y015
 
-@typing_extensions.final
-class RenewOidcLoginRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RenewOidcLoginRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PROVIDER_FIELD_NUMBER: builtins.int
-    REFRESH_TOKEN_FIELD_NUMBER: builtins.int
-    provider: builtins.str
-    refresh_token: builtins.str
+    PROVIDER_FIELD_NUMBER: _builtins.int
+    REFRESH_TOKEN_FIELD_NUMBER: _builtins.int
+    provider: _builtins.str
+    refresh_token: _builtins.str
     def __init__(
         self,
         *,
-        provider: builtins.str = ...,
-        refresh_token: builtins.str = ...,
+        provider: _builtins.str = ...,
+        refresh_token: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["provider", b"provider", "refresh_token", b"refresh_token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["provider", b"provider", "refresh_token", b"refresh_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RenewOidcLoginRequest = RenewOidcLoginRequest
+Global___RenewOidcLoginRequest: _TypeAlias = RenewOidcLoginRequest  # noqa: Y015
 
-@typing_extensions.final
-class RenewOidcLoginResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RenewOidcLoginResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TOKENS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def tokens(self) -> global___OidcTokens: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    TOKENS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def tokens(self) -> Global___OidcTokens: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        tokens: global___OidcTokens | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        tokens: Global___OidcTokens | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "tokens", b"tokens"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "tokens", b"tokens"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "tokens", b"tokens"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "tokens", b"tokens"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RenewOidcLoginResponse = RenewOidcLoginResponse
+Global___RenewOidcLoginResponse: _TypeAlias = RenewOidcLoginResponse  # noqa: Y015
 
-@typing_extensions.final
-class RevokeOidcLoginRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RevokeOidcLoginRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PROVIDER_FIELD_NUMBER: builtins.int
-    REFRESH_TOKEN_FIELD_NUMBER: builtins.int
-    provider: builtins.str
-    refresh_token: builtins.str
+    PROVIDER_FIELD_NUMBER: _builtins.int
+    REFRESH_TOKEN_FIELD_NUMBER: _builtins.int
+    provider: _builtins.str
+    refresh_token: _builtins.str
     def __init__(
         self,
         *,
-        provider: builtins.str = ...,
-        refresh_token: builtins.str = ...,
+        provider: _builtins.str = ...,
+        refresh_token: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["provider", b"provider", "refresh_token", b"refresh_token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["provider", b"provider", "refresh_token", b"refresh_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RevokeOidcLoginRequest = RevokeOidcLoginRequest
+Global___RevokeOidcLoginRequest: _TypeAlias = RevokeOidcLoginRequest  # noqa: Y015
 
-@typing_extensions.final
-class RevokeOidcLoginResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RevokeOidcLoginResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RevokeOidcLoginResponse = RevokeOidcLoginResponse
+Global___RevokeOidcLoginResponse: _TypeAlias = RevokeOidcLoginResponse  # noqa: Y015
 
-@typing_extensions.final
-class WhoAmIRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WhoAmIRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WhoAmIRequest = WhoAmIRequest
+Global___WhoAmIRequest: _TypeAlias = WhoAmIRequest  # noqa: Y015
 
-@typing_extensions.final
-class WhoAmIResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WhoAmIResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    GRANTS_FIELD_NUMBER: builtins.int
-    EXPIRES_AT_MS_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    principal: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    GRANTS_FIELD_NUMBER: _builtins.int
+    EXPIRES_AT_MS_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
     """A user name, `token:NAME` or `idp:PROVIDER:SUBJECT`; "anonymous" for a caller without a credential."""
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def grants(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Grant]:
-        """All grants of these roles."""
-    expires_at_ms: builtins.int
+    expires_at_ms: _builtins.int
     """When the token or certificate expires, in ms since 1970; 0 means never."""
-    mode: global___AccessMode.ValueType
+    mode: Global___AccessMode.ValueType
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def grants(self) -> _containers.RepeatedCompositeFieldContainer[Global___Grant]:
+        """All grants of these roles."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        principal: builtins.str = ...,
-        roles: collections.abc.Iterable[builtins.str] | None = ...,
-        grants: collections.abc.Iterable[global___Grant] | None = ...,
-        expires_at_ms: builtins.int = ...,
-        mode: global___AccessMode.ValueType = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        principal: _builtins.str = ...,
+        roles: _abc.Iterable[_builtins.str] | None = ...,
+        grants: _abc.Iterable[Global___Grant] | None = ...,
+        expires_at_ms: _builtins.int = ...,
+        mode: Global___AccessMode.ValueType = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["expires_at_ms", b"expires_at_ms", "grants", b"grants", "header", b"header", "mode", b"mode", "principal", b"principal", "roles", b"roles"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expires_at_ms", b"expires_at_ms", "grants", b"grants", "header", b"header", "mode", b"mode", "principal", b"principal", "roles", b"roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WhoAmIResponse = WhoAmIResponse
+Global___WhoAmIResponse: _TypeAlias = WhoAmIResponse  # noqa: Y015
 
-@typing_extensions.final
-class CheckAccessRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CheckAccessRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    ACTION_FIELD_NUMBER: builtins.int
-    NAMES_FIELD_NUMBER: builtins.int
-    principal: builtins.str
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    ACTION_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
     """A user name or `token:NAME`; empty means the caller."""
-    namespace: builtins.str
-    kind: global___AccessKind.ValueType
-    action: global___AccessAction.ValueType
-    @property
-    def names(self) -> store_client.v1.common_pb2.KeySelector:
+    namespace: _builtins.str
+    kind: Global___AccessKind.ValueType
+    action: Global___AccessAction.ValueType
+    @_builtins.property
+    def names(self) -> _common_pb2.KeySelector:
         """The resource names to check; all of them must be allowed. If not set, all names are checked."""
+
     def __init__(
         self,
         *,
-        principal: builtins.str = ...,
-        namespace: builtins.str = ...,
-        kind: global___AccessKind.ValueType = ...,
-        action: global___AccessAction.ValueType = ...,
-        names: store_client.v1.common_pb2.KeySelector | None = ...,
+        principal: _builtins.str = ...,
+        namespace: _builtins.str = ...,
+        kind: Global___AccessKind.ValueType = ...,
+        action: Global___AccessAction.ValueType = ...,
+        names: _common_pb2.KeySelector | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_names", b"_names", "names", b"names"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_names", b"_names", "action", b"action", "kind", b"kind", "names", b"names", "namespace", b"namespace", "principal", b"principal"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_names", b"_names"]) -> typing_extensions.Literal["names"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_names", b"_names", "names", b"names"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_names", b"_names", "action", b"action", "kind", b"kind", "names", b"names", "namespace", b"namespace", "principal", b"principal"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__names: _TypeAlias = _typing.Literal["names"]  # noqa: Y015
+    _WhichOneofArgType__names: _TypeAlias = _typing.Literal["_names", b"_names"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__names) -> _WhichOneofReturnType__names | None: ...
 
-global___CheckAccessRequest = CheckAccessRequest
+Global___CheckAccessRequest: _TypeAlias = CheckAccessRequest  # noqa: Y015
 
-@typing_extensions.final
-class CheckAccessResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CheckAccessResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ALLOWED_FIELD_NUMBER: builtins.int
-    DECIDING_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    allowed: builtins.bool
-    @property
-    def deciding(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___DecidingGrant]:
-        """The grants that together allow the action; empty if it is denied."""
-    reason: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    ALLOWED_FIELD_NUMBER: _builtins.int
+    DECIDING_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    allowed: _builtins.bool
+    reason: _builtins.str
     """A human-readable description of the missing permission; empty if the action is allowed."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def deciding(self) -> _containers.RepeatedCompositeFieldContainer[Global___DecidingGrant]:
+        """The grants that together allow the action; empty if it is denied."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        allowed: builtins.bool = ...,
-        deciding: collections.abc.Iterable[global___DecidingGrant] | None = ...,
-        reason: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        allowed: _builtins.bool = ...,
+        deciding: _abc.Iterable[Global___DecidingGrant] | None = ...,
+        reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["allowed", b"allowed", "deciding", b"deciding", "header", b"header", "reason", b"reason"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allowed", b"allowed", "deciding", b"deciding", "header", b"header", "reason", b"reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CheckAccessResponse = CheckAccessResponse
+Global___CheckAccessResponse: _TypeAlias = CheckAccessResponse  # noqa: Y015
 
-@typing_extensions.final
-class DecidingGrant(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DecidingGrant(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ROLE_FIELD_NUMBER: builtins.int
-    GRANT_FIELD_NUMBER: builtins.int
-    role: builtins.str
-    @property
-    def grant(self) -> global___Grant: ...
+    ROLE_FIELD_NUMBER: _builtins.int
+    GRANT_FIELD_NUMBER: _builtins.int
+    role: _builtins.str
+    @_builtins.property
+    def grant(self) -> Global___Grant: ...
     def __init__(
         self,
         *,
-        role: builtins.str = ...,
-        grant: global___Grant | None = ...,
+        role: _builtins.str = ...,
+        grant: Global___Grant | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["grant", b"grant"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["grant", b"grant", "role", b"role"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["grant", b"grant"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["grant", b"grant", "role", b"role"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DecidingGrant = DecidingGrant
+Global___DecidingGrant: _TypeAlias = DecidingGrant  # noqa: Y015
 
-@typing_extensions.final
-class AccessStatusRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AccessStatusRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AccessStatusRequest = AccessStatusRequest
+Global___AccessStatusRequest: _TypeAlias = AccessStatusRequest  # noqa: Y015
 
-@typing_extensions.final
-class AccessStatusResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AccessStatusResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    REFUSED_FIELD_NUMBER: builtins.int
-    TLS_FIELD_NUMBER: builtins.int
-    USERS_FIELD_NUMBER: builtins.int
-    TOKENS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    mode: global___AccessMode.ValueType
-    refused: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    REFUSED_FIELD_NUMBER: _builtins.int
+    TLS_FIELD_NUMBER: _builtins.int
+    USERS_FIELD_NUMBER: _builtins.int
+    TOKENS_FIELD_NUMBER: _builtins.int
+    mode: Global___AccessMode.ValueType
+    refused: _builtins.int
     """Number of requests that this member has denied, or would have denied, since it started."""
-    tls: builtins.str
+    tls: _builtins.str
     """The TLS mode of this member's ports: "off", "accept", "prefer" or "require"."""
-    users: builtins.int
-    tokens: builtins.int
+    users: _builtins.int
+    tokens: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        mode: global___AccessMode.ValueType = ...,
-        refused: builtins.int = ...,
-        tls: builtins.str = ...,
-        users: builtins.int = ...,
-        tokens: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        mode: Global___AccessMode.ValueType = ...,
+        refused: _builtins.int = ...,
+        tls: _builtins.str = ...,
+        users: _builtins.int = ...,
+        tokens: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "mode", b"mode", "refused", b"refused", "tls", b"tls", "tokens", b"tokens", "users", b"users"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "mode", b"mode", "refused", b"refused", "tls", b"tls", "tokens", b"tokens", "users", b"users"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AccessStatusResponse = AccessStatusResponse
+Global___AccessStatusResponse: _TypeAlias = AccessStatusResponse  # noqa: Y015
 
-@typing_extensions.final
-class SetAccessModeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetAccessModeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MODE_FIELD_NUMBER: builtins.int
-    mode: global___AccessMode.ValueType
+    MODE_FIELD_NUMBER: _builtins.int
+    mode: Global___AccessMode.ValueType
     def __init__(
         self,
         *,
-        mode: global___AccessMode.ValueType = ...,
+        mode: Global___AccessMode.ValueType = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["mode", b"mode"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SetAccessModeRequest = SetAccessModeRequest
+Global___SetAccessModeRequest: _TypeAlias = SetAccessModeRequest  # noqa: Y015
 
-@typing_extensions.final
-class SetAccessModeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetAccessModeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SetAccessModeResponse = SetAccessModeResponse
+Global___SetAccessModeResponse: _TypeAlias = SetAccessModeResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListUsersRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListUsersRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListUsersRequest = ListUsersRequest
+Global___ListUsersRequest: _TypeAlias = ListUsersRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListUsersResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListUsersResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    USERS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def users(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___AccessUser]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    USERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def users(self) -> _containers.RepeatedCompositeFieldContainer[Global___AccessUser]:
         """Sorted by name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        users: collections.abc.Iterable[global___AccessUser] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        users: _abc.Iterable[Global___AccessUser] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "users", b"users"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "users", b"users"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListUsersResponse = ListUsersResponse
+Global___ListUsersResponse: _TypeAlias = ListUsersResponse  # noqa: Y015
 
-@typing_extensions.final
-class ChangeUserRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangeUserRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    CREATE_FIELD_NUMBER: builtins.int
-    PASSWORD_FIELD_NUMBER: builtins.int
-    NO_PASSWORD_FIELD_NUMBER: builtins.int
-    ADD_ROLES_FIELD_NUMBER: builtins.int
-    REMOVE_ROLES_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    create: builtins.bool
+    NAME_FIELD_NUMBER: _builtins.int
+    CREATE_FIELD_NUMBER: _builtins.int
+    PASSWORD_FIELD_NUMBER: _builtins.int
+    NO_PASSWORD_FIELD_NUMBER: _builtins.int
+    ADD_ROLES_FIELD_NUMBER: _builtins.int
+    REMOVE_ROLES_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    create: _builtins.bool
     """If true, creates the user, and fails with ALREADY_EXISTS/USER_EXISTS if it exists. If false, updates the user, and
     fails with NOT_FOUND/USER_NOT_FOUND if it does not exist.
     """
-    password: builtins.str
+    password: _builtins.str
     """The new password, 8 to 1,024 bytes of UTF-8. Setting it revokes the user's login tokens. If not set, the password
     is unchanged.
     """
-    no_password: builtins.bool
+    no_password: _builtins.bool
     """Removes the password. The user then authenticates with a certificate or an identity provider's token."""
-    @property
-    def add_roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def remove_roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+    @_builtins.property
+    def add_roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def remove_roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        create: builtins.bool = ...,
-        password: builtins.str | None = ...,
-        no_password: builtins.bool = ...,
-        add_roles: collections.abc.Iterable[builtins.str] | None = ...,
-        remove_roles: collections.abc.Iterable[builtins.str] | None = ...,
+        name: _builtins.str = ...,
+        create: _builtins.bool = ...,
+        password: _builtins.str | None = ...,
+        no_password: _builtins.bool = ...,
+        add_roles: _abc.Iterable[_builtins.str] | None = ...,
+        remove_roles: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_password", b"_password", "password", b"password"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_password", b"_password", "add_roles", b"add_roles", "create", b"create", "name", b"name", "no_password", b"no_password", "password", b"password", "remove_roles", b"remove_roles"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_password", b"_password"]) -> typing_extensions.Literal["password"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_password", b"_password", "password", b"password"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_password", b"_password", "add_roles", b"add_roles", "create", b"create", "name", b"name", "no_password", b"no_password", "password", b"password", "remove_roles", b"remove_roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__password: _TypeAlias = _typing.Literal["password"]  # noqa: Y015
+    _WhichOneofArgType__password: _TypeAlias = _typing.Literal["_password", b"_password"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__password) -> _WhichOneofReturnType__password | None: ...
 
-global___ChangeUserRequest = ChangeUserRequest
+Global___ChangeUserRequest: _TypeAlias = ChangeUserRequest  # noqa: Y015
 
-@typing_extensions.final
-class ChangeUserResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangeUserResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    USER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def user(self) -> global___AccessUser: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    USER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def user(self) -> Global___AccessUser: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        user: global___AccessUser | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        user: Global___AccessUser | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "user", b"user"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "user", b"user"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "user", b"user"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "user", b"user"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangeUserResponse = ChangeUserResponse
+Global___ChangeUserResponse: _TypeAlias = ChangeUserResponse  # noqa: Y015
 
-@typing_extensions.final
-class DeleteUserRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteUserRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteUserRequest = DeleteUserRequest
+Global___DeleteUserRequest: _TypeAlias = DeleteUserRequest  # noqa: Y015
 
-@typing_extensions.final
-class DeleteUserResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteUserResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteUserResponse = DeleteUserResponse
+Global___DeleteUserResponse: _TypeAlias = DeleteUserResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListRolesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListRolesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListRolesRequest = ListRolesRequest
+Global___ListRolesRequest: _TypeAlias = ListRolesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListRolesResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListRolesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___AccessRole]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedCompositeFieldContainer[Global___AccessRole]:
         """Built-in roles first, then sorted by name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        roles: collections.abc.Iterable[global___AccessRole] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        roles: _abc.Iterable[Global___AccessRole] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "roles", b"roles"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "roles", b"roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListRolesResponse = ListRolesResponse
+Global___ListRolesResponse: _TypeAlias = ListRolesResponse  # noqa: Y015
 
-@typing_extensions.final
-class ChangeRoleRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangeRoleRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    CREATE_FIELD_NUMBER: builtins.int
-    ADD_GRANTS_FIELD_NUMBER: builtins.int
-    REMOVE_GRANTS_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    create: builtins.bool
+    NAME_FIELD_NUMBER: _builtins.int
+    CREATE_FIELD_NUMBER: _builtins.int
+    ADD_GRANTS_FIELD_NUMBER: _builtins.int
+    REMOVE_GRANTS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    create: _builtins.bool
     """If true, creates the role, and fails with ALREADY_EXISTS/ROLE_EXISTS if it exists. If false, updates the role, and
     fails with NOT_FOUND/ROLE_NOT_FOUND if it does not exist.
     """
-    @property
-    def add_grants(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Grant]:
+    @_builtins.property
+    def add_grants(self) -> _containers.RepeatedCompositeFieldContainer[Global___Grant]:
         """Grants to add. A role has at most 256."""
-    @property
-    def remove_grants(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Grant]:
+
+    @_builtins.property
+    def remove_grants(self) -> _containers.RepeatedCompositeFieldContainer[Global___Grant]:
         """Grants to remove. Each must be identical to a grant that was added."""
+
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        create: builtins.bool = ...,
-        add_grants: collections.abc.Iterable[global___Grant] | None = ...,
-        remove_grants: collections.abc.Iterable[global___Grant] | None = ...,
+        name: _builtins.str = ...,
+        create: _builtins.bool = ...,
+        add_grants: _abc.Iterable[Global___Grant] | None = ...,
+        remove_grants: _abc.Iterable[Global___Grant] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["add_grants", b"add_grants", "create", b"create", "name", b"name", "remove_grants", b"remove_grants"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_grants", b"add_grants", "create", b"create", "name", b"name", "remove_grants", b"remove_grants"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangeRoleRequest = ChangeRoleRequest
+Global___ChangeRoleRequest: _TypeAlias = ChangeRoleRequest  # noqa: Y015
 
-@typing_extensions.final
-class ChangeRoleResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ChangeRoleResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ROLE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def role(self) -> global___AccessRole: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    ROLE_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def role(self) -> Global___AccessRole: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        role: global___AccessRole | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        role: Global___AccessRole | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "role", b"role"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "role", b"role"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "role", b"role"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "role", b"role"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangeRoleResponse = ChangeRoleResponse
+Global___ChangeRoleResponse: _TypeAlias = ChangeRoleResponse  # noqa: Y015
 
-@typing_extensions.final
-class DeleteRoleRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteRoleRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteRoleRequest = DeleteRoleRequest
+Global___DeleteRoleRequest: _TypeAlias = DeleteRoleRequest  # noqa: Y015
 
-@typing_extensions.final
-class DeleteRoleResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteRoleResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteRoleResponse = DeleteRoleResponse
+Global___DeleteRoleResponse: _TypeAlias = DeleteRoleResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListTokensRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListTokensRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListTokensRequest = ListTokensRequest
+Global___ListTokensRequest: _TypeAlias = ListTokensRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListTokensResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListTokensResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TOKENS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def tokens(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___AccessToken]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    TOKENS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def tokens(self) -> _containers.RepeatedCompositeFieldContainer[Global___AccessToken]:
         """Sorted by name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        tokens: collections.abc.Iterable[global___AccessToken] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        tokens: _abc.Iterable[Global___AccessToken] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "tokens", b"tokens"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "tokens", b"tokens"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListTokensResponse = ListTokensResponse
+Global___ListTokensResponse: _TypeAlias = ListTokensResponse  # noqa: Y015
 
-@typing_extensions.final
-class CreateTokenRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CreateTokenRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    ttl_ms: builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    ttl_ms: _builtins.int
     """Lifetime of the token; 0 means that it never expires."""
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        roles: collections.abc.Iterable[builtins.str] | None = ...,
-        ttl_ms: builtins.int = ...,
+        name: _builtins.str = ...,
+        roles: _abc.Iterable[_builtins.str] | None = ...,
+        ttl_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "roles", b"roles", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "roles", b"roles", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CreateTokenRequest = CreateTokenRequest
+Global___CreateTokenRequest: _TypeAlias = CreateTokenRequest  # noqa: Y015
 
-@typing_extensions.final
-class CreateTokenResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CreateTokenResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    SECRET_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    secret: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    SECRET_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    secret: _builtins.str
     """The bearer token. The server stores only its hash."""
-    @property
-    def token(self) -> global___AccessToken: ...
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def token(self) -> Global___AccessToken: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        secret: builtins.str = ...,
-        token: global___AccessToken | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        secret: _builtins.str = ...,
+        token: Global___AccessToken | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "token", b"token"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "secret", b"secret", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "token", b"token"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "secret", b"secret", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CreateTokenResponse = CreateTokenResponse
+Global___CreateTokenResponse: _TypeAlias = CreateTokenResponse  # noqa: Y015
 
-@typing_extensions.final
-class RevokeTokenRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RevokeTokenRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RevokeTokenRequest = RevokeTokenRequest
+Global___RevokeTokenRequest: _TypeAlias = RevokeTokenRequest  # noqa: Y015
 
-@typing_extensions.final
-class RevokeTokenResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RevokeTokenResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RevokeTokenResponse = RevokeTokenResponse
+Global___RevokeTokenResponse: _TypeAlias = RevokeTokenResponse  # noqa: Y015
 
-@typing_extensions.final
-class Quota(google.protobuf.message.Message):
+@_typing.final
+class Quota(_message.Message):
     """The limits of a namespace; 0 means unlimited. Over quota, requests that add usage fail with
     RESOURCE_EXHAUSTED/QUOTA_EXCEEDED (details `limit` and `used`) or QUOTA_RATE (detail `retry_after_ms`). Deletes, and
     writes that add no usage, are always allowed. Each member counts on its own, so a namespace can slightly exceed its
     quota.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEYS_FIELD_NUMBER: builtins.int
-    BYTES_FIELD_NUMBER: builtins.int
-    LEASES_FIELD_NUMBER: builtins.int
-    WATCHES_FIELD_NUMBER: builtins.int
-    CHANGES_PER_SECOND_FIELD_NUMBER: builtins.int
-    keys: builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    BYTES_FIELD_NUMBER: _builtins.int
+    LEASES_FIELD_NUMBER: _builtins.int
+    WATCHES_FIELD_NUMBER: _builtins.int
+    CHANGES_PER_SECOND_FIELD_NUMBER: _builtins.int
+    keys: _builtins.int
     """Number of keys and internal records. A service instance, a configuration version and a position in a lock queue
     each take a few records.
     """
-    bytes: builtins.int
+    bytes: _builtins.int
     """Bytes of live keys and values."""
-    leases: builtins.int
-    watches: builtins.int
+    leases: _builtins.int
+    watches: _builtins.int
     """Watches of keys, services, locks and traffic policies, and configuration subscriptions, on each member."""
-    changes_per_second: builtins.int
+    changes_per_second: _builtins.int
     """Writes per second through each member."""
     def __init__(
         self,
         *,
-        keys: builtins.int = ...,
-        bytes: builtins.int = ...,
-        leases: builtins.int = ...,
-        watches: builtins.int = ...,
-        changes_per_second: builtins.int = ...,
+        keys: _builtins.int = ...,
+        bytes: _builtins.int = ...,
+        leases: _builtins.int = ...,
+        watches: _builtins.int = ...,
+        changes_per_second: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["bytes", b"bytes", "changes_per_second", b"changes_per_second", "keys", b"keys", "leases", b"leases", "watches", b"watches"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bytes", b"bytes", "changes_per_second", b"changes_per_second", "keys", b"keys", "leases", b"leases", "watches", b"watches"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Quota = Quota
+Global___Quota: _TypeAlias = Quota  # noqa: Y015
 
-@typing_extensions.final
-class SetQuotaRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetQuotaRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    QUOTA_FIELD_NUMBER: builtins.int
-    EXPECTED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    QUOTA_FIELD_NUMBER: _builtins.int
+    EXPECTED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def quota(self) -> global___Quota:
+
+    @_builtins.property
+    def quota(self) -> Global___Quota:
         """If not set, or all 0, the quota is removed."""
-    @property
-    def expected(self) -> global___Quota:
+
+    @_builtins.property
+    def expected(self) -> Global___Quota:
         """Compare-and-set: if set, the quota is replaced only if the current quota equals this one. All 0 expects no quota."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        quota: global___Quota | None = ...,
-        expected: global___Quota | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        quota: Global___Quota | None = ...,
+        expected: Global___Quota | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected", b"_expected", "_operation", b"_operation", "expected", b"expected", "operation", b"operation", "quota", b"quota"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected", b"_expected", "_operation", b"_operation", "expected", b"expected", "namespace", b"namespace", "operation", b"operation", "quota", b"quota"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected", b"_expected"]) -> typing_extensions.Literal["expected"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected", b"_expected", "_operation", b"_operation", "expected", b"expected", "operation", b"operation", "quota", b"quota"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected", b"_expected", "_operation", b"_operation", "expected", b"expected", "namespace", b"namespace", "operation", b"operation", "quota", b"quota"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected: _TypeAlias = _typing.Literal["expected"]  # noqa: Y015
+    _WhichOneofArgType__expected: _TypeAlias = _typing.Literal["_expected", b"_expected"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected) -> _WhichOneofReturnType__expected | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___SetQuotaRequest = SetQuotaRequest
+Global___SetQuotaRequest: _TypeAlias = SetQuotaRequest  # noqa: Y015
 
-@typing_extensions.final
-class SetQuotaResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetQuotaResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CONFLICT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def conflict(self) -> global___Quota:
+    HEADER_FIELD_NUMBER: _builtins.int
+    CONFLICT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def conflict(self) -> Global___Quota:
         """Set only if `expected` did not match, and so nothing was changed: the current quota, all 0 if there is none."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        conflict: global___Quota | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        conflict: Global___Quota | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_conflict", b"_conflict", "conflict", b"conflict", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_conflict", b"_conflict", "conflict", b"conflict", "header", b"header"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_conflict", b"_conflict"]) -> typing_extensions.Literal["conflict"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_conflict", b"_conflict", "conflict", b"conflict", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_conflict", b"_conflict", "conflict", b"conflict", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__conflict: _TypeAlias = _typing.Literal["conflict"]  # noqa: Y015
+    _WhichOneofArgType__conflict: _TypeAlias = _typing.Literal["_conflict", b"_conflict"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__conflict) -> _WhichOneofReturnType__conflict | None: ...
 
-global___SetQuotaResponse = SetQuotaResponse
+Global___SetQuotaResponse: _TypeAlias = SetQuotaResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListQuotasRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListQuotasRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ALL_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    all: builtins.bool
+    ALL_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    all: _builtins.bool
     """Lists all namespaces that contain data, not only those with a quota. This scans all keys of the namespaces without
     a quota.
     """
-    namespace: builtins.str
+    namespace: _builtins.str
     """Lists only this namespace, and fails if the caller may not see it; empty means every namespace that the caller may see."""
     def __init__(
         self,
         *,
-        all: builtins.bool = ...,
-        namespace: builtins.str = ...,
+        all: _builtins.bool = ...,
+        namespace: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all", b"all", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all", b"all", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListQuotasRequest = ListQuotasRequest
+Global___ListQuotasRequest: _TypeAlias = ListQuotasRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListQuotasResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListQuotasResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    NAMESPACES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def namespaces(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___NamespaceUse]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    NAMESPACES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def namespaces(self) -> _containers.RepeatedCompositeFieldContainer[Global___NamespaceUse]:
         """Sorted by name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        namespaces: collections.abc.Iterable[global___NamespaceUse] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        namespaces: _abc.Iterable[Global___NamespaceUse] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "namespaces", b"namespaces"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "namespaces", b"namespaces"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListQuotasResponse = ListQuotasResponse
+Global___ListQuotasResponse: _TypeAlias = ListQuotasResponse  # noqa: Y015
 
-@typing_extensions.final
-class NamespaceUse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class NamespaceUse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    QUOTA_FIELD_NUMBER: builtins.int
-    USED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    @property
-    def quota(self) -> global___Quota:
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    QUOTA_FIELD_NUMBER: _builtins.int
+    USED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    @_builtins.property
+    def quota(self) -> Global___Quota:
         """Not set if the namespace has no quota."""
-    @property
-    def used(self) -> global___Quota:
+
+    @_builtins.property
+    def used(self) -> Global___Quota:
         """Current usage, in the same units. Watches and writes per second are those of the responding member."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        quota: global___Quota | None = ...,
-        used: global___Quota | None = ...,
+        namespace: _builtins.str = ...,
+        quota: Global___Quota | None = ...,
+        used: Global___Quota | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_quota", b"_quota", "quota", b"quota", "used", b"used"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_quota", b"_quota", "namespace", b"namespace", "quota", b"quota", "used", b"used"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_quota", b"_quota"]) -> typing_extensions.Literal["quota"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_quota", b"_quota", "quota", b"quota", "used", b"used"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_quota", b"_quota", "namespace", b"namespace", "quota", b"quota", "used", b"used"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__quota: _TypeAlias = _typing.Literal["quota"]  # noqa: Y015
+    _WhichOneofArgType__quota: _TypeAlias = _typing.Literal["_quota", b"_quota"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__quota) -> _WhichOneofReturnType__quota | None: ...
 
-global___NamespaceUse = NamespaceUse
+Global___NamespaceUse: _TypeAlias = NamespaceUse  # noqa: Y015

@@ -10,328 +10,376 @@ roles.
 Permissions are the same on all members, and take effect at the revision at which they were changed. Every write is
 authorized when it is applied, against the permissions at its position in the Raft log.
 """
-import abc
-import grpc
-import store_client.v1.access_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import access_pb2 as _access_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class AccessStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Login: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.LoginRequest,
-        store_client.v1.access_pb2.LoginResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> AccessAsyncStub: ...
+    Login: _grpc.UnaryUnaryMultiCallable[_access_pb2.LoginRequest, _access_pb2.LoginResponse]
     """Exchanges a password for an expiring token. Needs no permission. After consecutive wrong passwords, the user's next
     attempt is throttled: RESOURCE_EXHAUSTED/LOGIN_SLOWED, with the detail `retry_after_ms`.
     """
-    ChangePassword: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ChangePasswordRequest,
-        store_client.v1.access_pb2.ChangePasswordResponse,
-    ]
+    ChangePassword: _grpc.UnaryUnaryMultiCallable[_access_pb2.ChangePasswordRequest, _access_pb2.ChangePasswordResponse]
     """Changes a user's password and revokes all of the user's login tokens. Needs no permission, only the current
     password. Fails with UNAUTHENTICATED if the current password is wrong.
     """
-    Logout: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.LogoutRequest,
-        store_client.v1.access_pb2.LogoutResponse,
-    ]
+    Logout: _grpc.UnaryUnaryMultiCallable[_access_pb2.LogoutRequest, _access_pb2.LogoutResponse]
     """Revokes the token that authenticates this request, if Login issued it."""
-    ListOidcProviders: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ListOidcProvidersRequest,
-        store_client.v1.access_pb2.ListOidcProvidersResponse,
-    ]
+    ListOidcProviders: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListOidcProvidersRequest, _access_pb2.ListOidcProvidersResponse]
     """Lists the identity providers at which people can sign in with OpenID Connect. Like the next four methods, it needs
     no permission and ignores the request's credential.
     """
-    StartOidcLogin: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.StartOidcLoginRequest,
-        store_client.v1.access_pb2.StartOidcLoginResponse,
-    ]
+    StartOidcLogin: _grpc.UnaryUnaryMultiCallable[_access_pb2.StartOidcLoginRequest, _access_pb2.StartOidcLoginResponse]
     """Starts an authorization code flow with PKCE, and returns the URL to open in a browser. The member stores nothing, so
     any member can finish the login. Fails with UNAVAILABLE/PROVIDER_UNAVAILABLE if the provider does not respond.
     """
-    FinishOidcLogin: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.FinishOidcLoginRequest,
-        store_client.v1.access_pb2.FinishOidcLoginResponse,
-    ]
+    FinishOidcLogin: _grpc.UnaryUnaryMultiCallable[_access_pb2.FinishOidcLoginRequest, _access_pb2.FinishOidcLoginResponse]
     """Checks the provider's response, and exchanges its code for an ID token. A code works only once. Fails with
     UNAUTHENTICATED if the provider refused the login or a check fails.
     """
-    RenewOidcLogin: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.RenewOidcLoginRequest,
-        store_client.v1.access_pb2.RenewOidcLoginResponse,
-    ]
+    RenewOidcLogin: _grpc.UnaryUnaryMultiCallable[_access_pb2.RenewOidcLoginRequest, _access_pb2.RenewOidcLoginResponse]
     """Exchanges a refresh token for a new ID token. Fails with UNAUTHENTICATED if the user must sign in again."""
-    RevokeOidcLogin: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.RevokeOidcLoginRequest,
-        store_client.v1.access_pb2.RevokeOidcLoginResponse,
-    ]
+    RevokeOidcLogin: _grpc.UnaryUnaryMultiCallable[_access_pb2.RevokeOidcLoginRequest, _access_pb2.RevokeOidcLoginResponse]
     """Revokes a refresh token, if the provider has a revocation endpoint. An ID token stays valid until it expires."""
-    WhoAmI: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.WhoAmIRequest,
-        store_client.v1.access_pb2.WhoAmIResponse,
-    ]
+    WhoAmI: _grpc.UnaryUnaryMultiCallable[_access_pb2.WhoAmIRequest, _access_pb2.WhoAmIResponse]
     """Returns the caller's identity and permissions. Needs no permission."""
-    CheckAccess: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.CheckAccessRequest,
-        store_client.v1.access_pb2.CheckAccessResponse,
-    ]
+    CheckAccess: _grpc.UnaryUnaryMultiCallable[_access_pb2.CheckAccessRequest, _access_pb2.CheckAccessResponse]
     """Checks whether a principal may perform an action, and returns the grants that allow it. Checking your own access
     needs no permission; checking another principal's needs READ on ACCESS.
     """
-    AccessStatus: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.AccessStatusRequest,
-        store_client.v1.access_pb2.AccessStatusResponse,
-    ]
+    AccessStatus: _grpc.UnaryUnaryMultiCallable[_access_pb2.AccessStatusRequest, _access_pb2.AccessStatusResponse]
     """Returns the enforcement mode, and the number of requests that were denied or would have been."""
-    SetAccessMode: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.SetAccessModeRequest,
-        store_client.v1.access_pb2.SetAccessModeResponse,
-    ]
+    SetAccessMode: _grpc.UnaryUnaryMultiCallable[_access_pb2.SetAccessModeRequest, _access_pb2.SetAccessModeResponse]
     """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
     administrator would be able to change the mode back.
     """
-    ListUsers: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ListUsersRequest,
-        store_client.v1.access_pb2.ListUsersResponse,
-    ]
+    ListUsers: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListUsersRequest, _access_pb2.ListUsersResponse]
     """Lists users with their roles. Never returns secrets."""
-    ChangeUser: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ChangeUserRequest,
-        store_client.v1.access_pb2.ChangeUserResponse,
-    ]
+    ChangeUser: _grpc.UnaryUnaryMultiCallable[_access_pb2.ChangeUserRequest, _access_pb2.ChangeUserResponse]
     """Creates or updates a user."""
-    DeleteUser: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.DeleteUserRequest,
-        store_client.v1.access_pb2.DeleteUserResponse,
-    ]
+    DeleteUser: _grpc.UnaryUnaryMultiCallable[_access_pb2.DeleteUserRequest, _access_pb2.DeleteUserResponse]
     """Deletes a user and revokes the user's login tokens."""
-    ListRoles: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ListRolesRequest,
-        store_client.v1.access_pb2.ListRolesResponse,
-    ]
+    ListRoles: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListRolesRequest, _access_pb2.ListRolesResponse]
     """Lists roles, including the built-in ones."""
-    ChangeRole: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ChangeRoleRequest,
-        store_client.v1.access_pb2.ChangeRoleResponse,
-    ]
+    ChangeRole: _grpc.UnaryUnaryMultiCallable[_access_pb2.ChangeRoleRequest, _access_pb2.ChangeRoleResponse]
     """Creates or updates a role. Built-in roles cannot be changed."""
-    DeleteRole: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.DeleteRoleRequest,
-        store_client.v1.access_pb2.DeleteRoleResponse,
-    ]
+    DeleteRole: _grpc.UnaryUnaryMultiCallable[_access_pb2.DeleteRoleRequest, _access_pb2.DeleteRoleResponse]
     """Deletes a role and removes it from all users and tokens."""
-    ListTokens: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ListTokensRequest,
-        store_client.v1.access_pb2.ListTokensResponse,
-    ]
+    ListTokens: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListTokensRequest, _access_pb2.ListTokensResponse]
     """Lists service tokens."""
-    CreateToken: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.CreateTokenRequest,
-        store_client.v1.access_pb2.CreateTokenResponse,
-    ]
+    CreateToken: _grpc.UnaryUnaryMultiCallable[_access_pb2.CreateTokenRequest, _access_pb2.CreateTokenResponse]
     """Creates a service token. The secret is returned only in this response."""
-    RevokeToken: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.RevokeTokenRequest,
-        store_client.v1.access_pb2.RevokeTokenResponse,
-    ]
+    RevokeToken: _grpc.UnaryUnaryMultiCallable[_access_pb2.RevokeTokenRequest, _access_pb2.RevokeTokenResponse]
     """Revokes a service token."""
 
-class AccessServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class AccessAsyncStub(AccessStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Login: _aio.UnaryUnaryMultiCallable[_access_pb2.LoginRequest, _access_pb2.LoginResponse]  # type: ignore[assignment]
+    """Exchanges a password for an expiring token. Needs no permission. After consecutive wrong passwords, the user's next
+    attempt is throttled: RESOURCE_EXHAUSTED/LOGIN_SLOWED, with the detail `retry_after_ms`.
+    """
+    ChangePassword: _aio.UnaryUnaryMultiCallable[_access_pb2.ChangePasswordRequest, _access_pb2.ChangePasswordResponse]  # type: ignore[assignment]
+    """Changes a user's password and revokes all of the user's login tokens. Needs no permission, only the current
+    password. Fails with UNAUTHENTICATED if the current password is wrong.
+    """
+    Logout: _aio.UnaryUnaryMultiCallable[_access_pb2.LogoutRequest, _access_pb2.LogoutResponse]  # type: ignore[assignment]
+    """Revokes the token that authenticates this request, if Login issued it."""
+    ListOidcProviders: _aio.UnaryUnaryMultiCallable[_access_pb2.ListOidcProvidersRequest, _access_pb2.ListOidcProvidersResponse]  # type: ignore[assignment]
+    """Lists the identity providers at which people can sign in with OpenID Connect. Like the next four methods, it needs
+    no permission and ignores the request's credential.
+    """
+    StartOidcLogin: _aio.UnaryUnaryMultiCallable[_access_pb2.StartOidcLoginRequest, _access_pb2.StartOidcLoginResponse]  # type: ignore[assignment]
+    """Starts an authorization code flow with PKCE, and returns the URL to open in a browser. The member stores nothing, so
+    any member can finish the login. Fails with UNAVAILABLE/PROVIDER_UNAVAILABLE if the provider does not respond.
+    """
+    FinishOidcLogin: _aio.UnaryUnaryMultiCallable[_access_pb2.FinishOidcLoginRequest, _access_pb2.FinishOidcLoginResponse]  # type: ignore[assignment]
+    """Checks the provider's response, and exchanges its code for an ID token. A code works only once. Fails with
+    UNAUTHENTICATED if the provider refused the login or a check fails.
+    """
+    RenewOidcLogin: _aio.UnaryUnaryMultiCallable[_access_pb2.RenewOidcLoginRequest, _access_pb2.RenewOidcLoginResponse]  # type: ignore[assignment]
+    """Exchanges a refresh token for a new ID token. Fails with UNAUTHENTICATED if the user must sign in again."""
+    RevokeOidcLogin: _aio.UnaryUnaryMultiCallable[_access_pb2.RevokeOidcLoginRequest, _access_pb2.RevokeOidcLoginResponse]  # type: ignore[assignment]
+    """Revokes a refresh token, if the provider has a revocation endpoint. An ID token stays valid until it expires."""
+    WhoAmI: _aio.UnaryUnaryMultiCallable[_access_pb2.WhoAmIRequest, _access_pb2.WhoAmIResponse]  # type: ignore[assignment]
+    """Returns the caller's identity and permissions. Needs no permission."""
+    CheckAccess: _aio.UnaryUnaryMultiCallable[_access_pb2.CheckAccessRequest, _access_pb2.CheckAccessResponse]  # type: ignore[assignment]
+    """Checks whether a principal may perform an action, and returns the grants that allow it. Checking your own access
+    needs no permission; checking another principal's needs READ on ACCESS.
+    """
+    AccessStatus: _aio.UnaryUnaryMultiCallable[_access_pb2.AccessStatusRequest, _access_pb2.AccessStatusResponse]  # type: ignore[assignment]
+    """Returns the enforcement mode, and the number of requests that were denied or would have been."""
+    SetAccessMode: _aio.UnaryUnaryMultiCallable[_access_pb2.SetAccessModeRequest, _access_pb2.SetAccessModeResponse]  # type: ignore[assignment]
+    """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
+    administrator would be able to change the mode back.
+    """
+    ListUsers: _aio.UnaryUnaryMultiCallable[_access_pb2.ListUsersRequest, _access_pb2.ListUsersResponse]  # type: ignore[assignment]
+    """Lists users with their roles. Never returns secrets."""
+    ChangeUser: _aio.UnaryUnaryMultiCallable[_access_pb2.ChangeUserRequest, _access_pb2.ChangeUserResponse]  # type: ignore[assignment]
+    """Creates or updates a user."""
+    DeleteUser: _aio.UnaryUnaryMultiCallable[_access_pb2.DeleteUserRequest, _access_pb2.DeleteUserResponse]  # type: ignore[assignment]
+    """Deletes a user and revokes the user's login tokens."""
+    ListRoles: _aio.UnaryUnaryMultiCallable[_access_pb2.ListRolesRequest, _access_pb2.ListRolesResponse]  # type: ignore[assignment]
+    """Lists roles, including the built-in ones."""
+    ChangeRole: _aio.UnaryUnaryMultiCallable[_access_pb2.ChangeRoleRequest, _access_pb2.ChangeRoleResponse]  # type: ignore[assignment]
+    """Creates or updates a role. Built-in roles cannot be changed."""
+    DeleteRole: _aio.UnaryUnaryMultiCallable[_access_pb2.DeleteRoleRequest, _access_pb2.DeleteRoleResponse]  # type: ignore[assignment]
+    """Deletes a role and removes it from all users and tokens."""
+    ListTokens: _aio.UnaryUnaryMultiCallable[_access_pb2.ListTokensRequest, _access_pb2.ListTokensResponse]  # type: ignore[assignment]
+    """Lists service tokens."""
+    CreateToken: _aio.UnaryUnaryMultiCallable[_access_pb2.CreateTokenRequest, _access_pb2.CreateTokenResponse]  # type: ignore[assignment]
+    """Creates a service token. The secret is returned only in this response."""
+    RevokeToken: _aio.UnaryUnaryMultiCallable[_access_pb2.RevokeTokenRequest, _access_pb2.RevokeTokenResponse]  # type: ignore[assignment]
+    """Revokes a service token."""
+
+class AccessServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Login(
         self,
-        request: store_client.v1.access_pb2.LoginRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.LoginResponse:
+        request: _access_pb2.LoginRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.LoginResponse, _abc.Awaitable[_access_pb2.LoginResponse]]:
         """Exchanges a password for an expiring token. Needs no permission. After consecutive wrong passwords, the user's next
         attempt is throttled: RESOURCE_EXHAUSTED/LOGIN_SLOWED, with the detail `retry_after_ms`.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ChangePassword(
         self,
-        request: store_client.v1.access_pb2.ChangePasswordRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ChangePasswordResponse:
+        request: _access_pb2.ChangePasswordRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ChangePasswordResponse, _abc.Awaitable[_access_pb2.ChangePasswordResponse]]:
         """Changes a user's password and revokes all of the user's login tokens. Needs no permission, only the current
         password. Fails with UNAUTHENTICATED if the current password is wrong.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Logout(
         self,
-        request: store_client.v1.access_pb2.LogoutRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.LogoutResponse:
+        request: _access_pb2.LogoutRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.LogoutResponse, _abc.Awaitable[_access_pb2.LogoutResponse]]:
         """Revokes the token that authenticates this request, if Login issued it."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListOidcProviders(
         self,
-        request: store_client.v1.access_pb2.ListOidcProvidersRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ListOidcProvidersResponse:
+        request: _access_pb2.ListOidcProvidersRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListOidcProvidersResponse, _abc.Awaitable[_access_pb2.ListOidcProvidersResponse]]:
         """Lists the identity providers at which people can sign in with OpenID Connect. Like the next four methods, it needs
         no permission and ignores the request's credential.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def StartOidcLogin(
         self,
-        request: store_client.v1.access_pb2.StartOidcLoginRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.StartOidcLoginResponse:
+        request: _access_pb2.StartOidcLoginRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.StartOidcLoginResponse, _abc.Awaitable[_access_pb2.StartOidcLoginResponse]]:
         """Starts an authorization code flow with PKCE, and returns the URL to open in a browser. The member stores nothing, so
         any member can finish the login. Fails with UNAVAILABLE/PROVIDER_UNAVAILABLE if the provider does not respond.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def FinishOidcLogin(
         self,
-        request: store_client.v1.access_pb2.FinishOidcLoginRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.FinishOidcLoginResponse:
+        request: _access_pb2.FinishOidcLoginRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.FinishOidcLoginResponse, _abc.Awaitable[_access_pb2.FinishOidcLoginResponse]]:
         """Checks the provider's response, and exchanges its code for an ID token. A code works only once. Fails with
         UNAUTHENTICATED if the provider refused the login or a check fails.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RenewOidcLogin(
         self,
-        request: store_client.v1.access_pb2.RenewOidcLoginRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.RenewOidcLoginResponse:
+        request: _access_pb2.RenewOidcLoginRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.RenewOidcLoginResponse, _abc.Awaitable[_access_pb2.RenewOidcLoginResponse]]:
         """Exchanges a refresh token for a new ID token. Fails with UNAUTHENTICATED if the user must sign in again."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RevokeOidcLogin(
         self,
-        request: store_client.v1.access_pb2.RevokeOidcLoginRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.RevokeOidcLoginResponse:
+        request: _access_pb2.RevokeOidcLoginRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.RevokeOidcLoginResponse, _abc.Awaitable[_access_pb2.RevokeOidcLoginResponse]]:
         """Revokes a refresh token, if the provider has a revocation endpoint. An ID token stays valid until it expires."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def WhoAmI(
         self,
-        request: store_client.v1.access_pb2.WhoAmIRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.WhoAmIResponse:
+        request: _access_pb2.WhoAmIRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.WhoAmIResponse, _abc.Awaitable[_access_pb2.WhoAmIResponse]]:
         """Returns the caller's identity and permissions. Needs no permission."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def CheckAccess(
         self,
-        request: store_client.v1.access_pb2.CheckAccessRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.CheckAccessResponse:
+        request: _access_pb2.CheckAccessRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.CheckAccessResponse, _abc.Awaitable[_access_pb2.CheckAccessResponse]]:
         """Checks whether a principal may perform an action, and returns the grants that allow it. Checking your own access
         needs no permission; checking another principal's needs READ on ACCESS.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def AccessStatus(
         self,
-        request: store_client.v1.access_pb2.AccessStatusRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.AccessStatusResponse:
+        request: _access_pb2.AccessStatusRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.AccessStatusResponse, _abc.Awaitable[_access_pb2.AccessStatusResponse]]:
         """Returns the enforcement mode, and the number of requests that were denied or would have been."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def SetAccessMode(
         self,
-        request: store_client.v1.access_pb2.SetAccessModeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.SetAccessModeResponse:
+        request: _access_pb2.SetAccessModeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.SetAccessModeResponse, _abc.Awaitable[_access_pb2.SetAccessModeResponse]]:
         """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
         administrator would be able to change the mode back.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListUsers(
         self,
-        request: store_client.v1.access_pb2.ListUsersRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ListUsersResponse:
+        request: _access_pb2.ListUsersRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListUsersResponse, _abc.Awaitable[_access_pb2.ListUsersResponse]]:
         """Lists users with their roles. Never returns secrets."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ChangeUser(
         self,
-        request: store_client.v1.access_pb2.ChangeUserRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ChangeUserResponse:
+        request: _access_pb2.ChangeUserRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ChangeUserResponse, _abc.Awaitable[_access_pb2.ChangeUserResponse]]:
         """Creates or updates a user."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DeleteUser(
         self,
-        request: store_client.v1.access_pb2.DeleteUserRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.DeleteUserResponse:
+        request: _access_pb2.DeleteUserRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.DeleteUserResponse, _abc.Awaitable[_access_pb2.DeleteUserResponse]]:
         """Deletes a user and revokes the user's login tokens."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListRoles(
         self,
-        request: store_client.v1.access_pb2.ListRolesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ListRolesResponse:
+        request: _access_pb2.ListRolesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListRolesResponse, _abc.Awaitable[_access_pb2.ListRolesResponse]]:
         """Lists roles, including the built-in ones."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ChangeRole(
         self,
-        request: store_client.v1.access_pb2.ChangeRoleRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ChangeRoleResponse:
+        request: _access_pb2.ChangeRoleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ChangeRoleResponse, _abc.Awaitable[_access_pb2.ChangeRoleResponse]]:
         """Creates or updates a role. Built-in roles cannot be changed."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DeleteRole(
         self,
-        request: store_client.v1.access_pb2.DeleteRoleRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.DeleteRoleResponse:
+        request: _access_pb2.DeleteRoleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.DeleteRoleResponse, _abc.Awaitable[_access_pb2.DeleteRoleResponse]]:
         """Deletes a role and removes it from all users and tokens."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListTokens(
         self,
-        request: store_client.v1.access_pb2.ListTokensRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ListTokensResponse:
+        request: _access_pb2.ListTokensRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListTokensResponse, _abc.Awaitable[_access_pb2.ListTokensResponse]]:
         """Lists service tokens."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def CreateToken(
         self,
-        request: store_client.v1.access_pb2.CreateTokenRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.CreateTokenResponse:
+        request: _access_pb2.CreateTokenRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.CreateTokenResponse, _abc.Awaitable[_access_pb2.CreateTokenResponse]]:
         """Creates a service token. The secret is returned only in this response."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RevokeToken(
         self,
-        request: store_client.v1.access_pb2.RevokeTokenRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.RevokeTokenResponse:
+        request: _access_pb2.RevokeTokenRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.RevokeTokenResponse, _abc.Awaitable[_access_pb2.RevokeTokenResponse]]:
         """Revokes a service token."""
 
-def add_AccessServicer_to_server(servicer: AccessServicer, server: grpc.Server) -> None: ...
+def add_AccessServicer_to_server(servicer: AccessServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
 
 class QuotasStub:
     """Namespace quotas, which keep one tenant from using up the resources of others."""
 
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    SetQuota: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.SetQuotaRequest,
-        store_client.v1.access_pb2.SetQuotaResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> QuotasAsyncStub: ...
+    SetQuota: _grpc.UnaryUnaryMultiCallable[_access_pb2.SetQuotaRequest, _access_pb2.SetQuotaResponse]
     """Replaces the quota of a namespace. No data is deleted if the namespace already exceeds the new quota."""
-    ListQuotas: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.access_pb2.ListQuotasRequest,
-        store_client.v1.access_pb2.ListQuotasResponse,
-    ]
+    ListQuotas: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListQuotasRequest, _access_pb2.ListQuotasResponse]
     """Lists namespaces with their limits and usage. A caller sees the namespaces in which it has a permission; an administrator sees all."""
 
-class QuotasServicer(metaclass=abc.ABCMeta):
+@_typing.type_check_only
+class QuotasAsyncStub(QuotasStub):
     """Namespace quotas, which keep one tenant from using up the resources of others."""
 
-    @abc.abstractmethod
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    SetQuota: _aio.UnaryUnaryMultiCallable[_access_pb2.SetQuotaRequest, _access_pb2.SetQuotaResponse]  # type: ignore[assignment]
+    """Replaces the quota of a namespace. No data is deleted if the namespace already exceeds the new quota."""
+    ListQuotas: _aio.UnaryUnaryMultiCallable[_access_pb2.ListQuotasRequest, _access_pb2.ListQuotasResponse]  # type: ignore[assignment]
+    """Lists namespaces with their limits and usage. A caller sees the namespaces in which it has a permission; an administrator sees all."""
+
+class QuotasServicer(metaclass=_abc_1.ABCMeta):
+    """Namespace quotas, which keep one tenant from using up the resources of others."""
+
+    @_abc_1.abstractmethod
     def SetQuota(
         self,
-        request: store_client.v1.access_pb2.SetQuotaRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.SetQuotaResponse:
+        request: _access_pb2.SetQuotaRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.SetQuotaResponse, _abc.Awaitable[_access_pb2.SetQuotaResponse]]:
         """Replaces the quota of a namespace. No data is deleted if the namespace already exceeds the new quota."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListQuotas(
         self,
-        request: store_client.v1.access_pb2.ListQuotasRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.access_pb2.ListQuotasResponse:
+        request: _access_pb2.ListQuotasRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListQuotasResponse, _abc.Awaitable[_access_pb2.ListQuotasResponse]]:
         """Lists namespaces with their limits and usage. A caller sees the namespaces in which it has a permission; an administrator sees all."""
 
-def add_QuotasServicer_to_server(servicer: QuotasServicer, server: grpc.Server) -> None: ...
+def add_QuotasServicer_to_server(servicer: QuotasServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

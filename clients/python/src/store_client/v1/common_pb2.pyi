@@ -16,26 +16,27 @@ Conventions of all files in this package:
  * Limits are listed in docs/reference/limits.md: key 4 KiB, value 1 MiB, request 1.5 MiB, 128 operations in a
    transaction.
 """
-import builtins
-import google.protobuf.descriptor
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
+
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _ReadConsistency:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _ReadConsistencyEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_ReadConsistency.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _ReadConsistencyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ReadConsistency.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     READ_CONSISTENCY_LINEARIZABLE: _ReadConsistency.ValueType  # 0
     """The response reflects every write that any member acknowledged before the read began. This is the default. It costs
     one round trip to a quorum, which concurrent reads share.
@@ -52,164 +53,181 @@ one round trip to a quorum, which concurrent reads share.
 """
 READ_CONSISTENCY_SERIALIZABLE: ReadConsistency.ValueType  # 1
 """The member responds from its local state. This is fast and works without a leader, but the data may be stale."""
-global___ReadConsistency = ReadConsistency
+Global___ReadConsistency: _TypeAlias = ReadConsistency  # noqa: Y015
 
-@typing_extensions.final
-class KeySelector(google.protobuf.message.Message):
+@_typing.final
+class KeySelector(_message.Message):
     """Selects keys of a namespace. Exactly one kind must be set."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    SPAN_FIELD_NUMBER: builtins.int
-    key: builtins.bytes
+    KEY_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    SPAN_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
     """Exactly this key: 1 to 4096 bytes."""
-    prefix: builtins.bytes
+    prefix: _builtins.bytes
     """All keys that start with these bytes: 0 to 4096 bytes; empty means every key of the namespace."""
-    @property
-    def span(self) -> global___KeySpan:
+    @_builtins.property
+    def span(self) -> Global___KeySpan:
         """All keys of a half-open interval."""
+
     def __init__(
         self,
         *,
-        key: builtins.bytes = ...,
-        prefix: builtins.bytes = ...,
-        span: global___KeySpan | None = ...,
+        key: _builtins.bytes = ...,
+        prefix: _builtins.bytes = ...,
+        span: Global___KeySpan | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key", "kind", b"kind", "prefix", b"prefix", "span", b"span"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "kind", b"kind", "prefix", b"prefix", "span", b"span"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["kind", b"kind"]) -> typing_extensions.Literal["key", "prefix", "span"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "kind", b"kind", "prefix", b"prefix", "span", b"span"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "kind", b"kind", "prefix", b"prefix", "span", b"span"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_kind: _TypeAlias = _typing.Literal["key", "prefix", "span"]  # noqa: Y015
+    _WhichOneofArgType_kind: _TypeAlias = _typing.Literal["kind", b"kind"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_kind) -> _WhichOneofReturnType_kind | None: ...
 
-global___KeySelector = KeySelector
+Global___KeySelector: _TypeAlias = KeySelector  # noqa: Y015
 
-@typing_extensions.final
-class KeySpan(google.protobuf.message.Message):
+@_typing.final
+class KeySpan(_message.Message):
     """The half-open interval start <= key < end, with keys compared as unsigned bytes."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    START_FIELD_NUMBER: builtins.int
-    END_FIELD_NUMBER: builtins.int
-    start: builtins.bytes
+    START_FIELD_NUMBER: _builtins.int
+    END_FIELD_NUMBER: _builtins.int
+    start: _builtins.bytes
     """First key, inclusive; empty means from the first key of the namespace. At most 4096 bytes."""
-    end: builtins.bytes
+    end: _builtins.bytes
     """End key, exclusive; empty means no upper bound. Must be greater than start. At most 4096 bytes."""
     def __init__(
         self,
         *,
-        start: builtins.bytes = ...,
-        end: builtins.bytes = ...,
+        start: _builtins.bytes = ...,
+        end: _builtins.bytes = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["end", b"end", "start", b"start"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end", b"end", "start", b"start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeySpan = KeySpan
+Global___KeySpan: _TypeAlias = KeySpan  # noqa: Y015
 
-@typing_extensions.final
-class KeyValue(google.protobuf.message.Message):
+@_typing.final
+class KeyValue(_message.Message):
     """A key-value pair with its metadata, as of some revision."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MOD_REVISION_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    CREATED_AT_MS_FIELD_NUMBER: builtins.int
-    MODIFIED_AT_MS_FIELD_NUMBER: builtins.int
-    MODIFIED_BY_FIELD_NUMBER: builtins.int
-    IMPORT_REVISION_FIELD_NUMBER: builtins.int
-    key: builtins.bytes
+    KEY_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MOD_REVISION_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    CREATED_AT_MS_FIELD_NUMBER: _builtins.int
+    MODIFIED_AT_MS_FIELD_NUMBER: _builtins.int
+    MODIFIED_BY_FIELD_NUMBER: _builtins.int
+    IMPORT_REVISION_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
     """The key, without its namespace."""
-    value: builtins.bytes
+    value: _builtins.bytes
     """The value, 0 to 1 MiB. Absent if only keys were requested."""
-    create_revision: builtins.int
+    create_revision: _builtins.int
     """Revision at which the key was created (put while it did not exist)."""
-    mod_revision: builtins.int
+    mod_revision: _builtins.int
     """Revision of the last put of the key; in a DELETE event, the revision of the deletion."""
-    version: builtins.int
+    version: _builtins.int
     """Number of puts since the key was created, starting at 1; 0 in a DELETE event."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """Lease that the key is attached to; 0 means none. The key is deleted when the lease expires or is revoked."""
-    created_at_ms: builtins.int
+    created_at_ms: _builtins.int
     """When the key was created, by the leader's clock, in ms since 1970."""
-    modified_at_ms: builtins.int
+    modified_at_ms: _builtins.int
     """When the key was last put, by the leader's clock, in ms since 1970. In a DELETE event, the time of the deletion."""
-    modified_by: builtins.str
+    modified_by: _builtins.str
     """The principal that made the last write; empty means "anonymous"."""
-    import_revision: builtins.int
+    import_revision: _builtins.int
     """Set if an import made the last write: the revision of that write. The other revisions and the version are then
     those of the source. In watch events and in the history, mod_revision is that of the write.
     """
     def __init__(
         self,
         *,
-        key: builtins.bytes = ...,
-        value: builtins.bytes = ...,
-        create_revision: builtins.int = ...,
-        mod_revision: builtins.int = ...,
-        version: builtins.int = ...,
-        lease_id: builtins.int = ...,
-        created_at_ms: builtins.int = ...,
-        modified_at_ms: builtins.int = ...,
-        modified_by: builtins.str = ...,
-        import_revision: builtins.int | None = ...,
+        key: _builtins.bytes = ...,
+        value: _builtins.bytes = ...,
+        create_revision: _builtins.int = ...,
+        mod_revision: _builtins.int = ...,
+        version: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
+        created_at_ms: _builtins.int = ...,
+        modified_at_ms: _builtins.int = ...,
+        modified_by: _builtins.str = ...,
+        import_revision: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_import_revision", b"_import_revision", "import_revision", b"import_revision"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_import_revision", b"_import_revision", "create_revision", b"create_revision", "created_at_ms", b"created_at_ms", "import_revision", b"import_revision", "key", b"key", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "modified_at_ms", b"modified_at_ms", "modified_by", b"modified_by", "value", b"value", "version", b"version"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_import_revision", b"_import_revision"]) -> typing_extensions.Literal["import_revision"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_import_revision", b"_import_revision", "import_revision", b"import_revision"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_import_revision", b"_import_revision", "create_revision", b"create_revision", "created_at_ms", b"created_at_ms", "import_revision", b"import_revision", "key", b"key", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "modified_at_ms", b"modified_at_ms", "modified_by", b"modified_by", "value", b"value", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__import_revision: _TypeAlias = _typing.Literal["import_revision"]  # noqa: Y015
+    _WhichOneofArgType__import_revision: _TypeAlias = _typing.Literal["_import_revision", b"_import_revision"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__import_revision) -> _WhichOneofReturnType__import_revision | None: ...
 
-global___KeyValue = KeyValue
+Global___KeyValue: _TypeAlias = KeyValue  # noqa: Y015
 
-@typing_extensions.final
-class ResponseHeader(google.protobuf.message.Message):
+@_typing.final
+class ResponseHeader(_message.Message):
     """Identifies the cluster, the member and the revision that a response comes from."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CLUSTER_ID_FIELD_NUMBER: builtins.int
-    MEMBER_ID_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    RAFT_TERM_FIELD_NUMBER: builtins.int
-    FROM_LEADER_FIELD_NUMBER: builtins.int
-    cluster_id: builtins.int
+    CLUSTER_ID_FIELD_NUMBER: _builtins.int
+    MEMBER_ID_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    RAFT_TERM_FIELD_NUMBER: _builtins.int
+    FROM_LEADER_FIELD_NUMBER: _builtins.int
+    cluster_id: _builtins.int
     """Id of the cluster, the same on all members, derived from the Raft group id."""
-    member_id: builtins.int
+    member_id: _builtins.int
     """Id of the responding member."""
-    revision: builtins.int
+    revision: _builtins.int
     """For a write, the revision at which it took effect, or the current revision if it changed nothing. For a read, the
     revision that the response reflects.
     """
-    raft_term: builtins.int
+    raft_term: _builtins.int
     """The Raft term known to the responding member."""
-    from_leader: builtins.bool
+    from_leader: _builtins.bool
     """Whether the responding member was the leader. Every member accepts writes; followers forward them to the leader."""
     def __init__(
         self,
         *,
-        cluster_id: builtins.int = ...,
-        member_id: builtins.int = ...,
-        revision: builtins.int = ...,
-        raft_term: builtins.int = ...,
-        from_leader: builtins.bool = ...,
+        cluster_id: _builtins.int = ...,
+        member_id: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        raft_term: _builtins.int = ...,
+        from_leader: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["cluster_id", b"cluster_id", "from_leader", b"from_leader", "member_id", b"member_id", "raft_term", b"raft_term", "revision", b"revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cluster_id", b"cluster_id", "from_leader", b"from_leader", "member_id", b"member_id", "raft_term", b"raft_term", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ResponseHeader = ResponseHeader
+Global___ResponseHeader: _TypeAlias = ResponseHeader  # noqa: Y015
 
-@typing_extensions.final
-class ReadOptions(google.protobuf.message.Message):
+@_typing.final
+class ReadOptions(_message.Message):
     """Consistency options of a read."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CONSISTENCY_FIELD_NUMBER: builtins.int
-    AT_LEAST_REVISION_FIELD_NUMBER: builtins.int
-    consistency: global___ReadConsistency.ValueType
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    AT_LEAST_REVISION_FIELD_NUMBER: _builtins.int
+    consistency: Global___ReadConsistency.ValueType
     """The default is linearizable."""
-    at_least_revision: builtins.int
+    at_least_revision: _builtins.int
     """The member waits until it has applied at least this revision before it responds; 0 means do not wait. With
     SERIALIZABLE this gives read-your-writes on any member. Fails with UNAVAILABLE/REVISION_NOT_REACHED if the member
     does not reach the revision within the request's deadline (5 s if it has none). Must not be negative.
@@ -217,37 +235,45 @@ class ReadOptions(google.protobuf.message.Message):
     def __init__(
         self,
         *,
-        consistency: global___ReadConsistency.ValueType = ...,
-        at_least_revision: builtins.int = ...,
+        consistency: Global___ReadConsistency.ValueType = ...,
+        at_least_revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["at_least_revision", b"at_least_revision", "consistency", b"consistency"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_least_revision", b"at_least_revision", "consistency", b"consistency"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReadOptions = ReadOptions
+Global___ReadOptions: _TypeAlias = ReadOptions  # noqa: Y015
 
-@typing_extensions.final
-class LockGuard(google.protobuf.message.Message):
+@_typing.final
+class LockGuard(_message.Message):
     """A fencing condition: requires that a token still holds its exclusive lock, shared lock or semaphore permit."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """Name of the lock; see lock.proto."""
-    token: builtins.int
+    token: _builtins.int
     """Fencing token that the lock was granted with; greater than 0."""
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        token: builtins.int = ...,
+        name: _builtins.str = ...,
+        token: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LockGuard = LockGuard
+Global___LockGuard: _TypeAlias = LockGuard  # noqa: Y015
 
-@typing_extensions.final
-class OperationId(google.protobuf.message.Message):
+@_typing.final
+class OperationId(_message.Message):
     """The idempotency key of a write: a retry with the same id is never applied twice.
 
     The state machine keeps the response for (client_id, sequence) in replicated state and in snapshots. A retry gets the
@@ -256,28 +282,32 @@ class OperationId(google.protobuf.message.Message):
     dissertation, section 6.3).
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CLIENT_ID_FIELD_NUMBER: builtins.int
-    SEQUENCE_FIELD_NUMBER: builtins.int
-    ACKNOWLEDGED_BELOW_FIELD_NUMBER: builtins.int
-    client_id: builtins.int
+    CLIENT_ID_FIELD_NUMBER: _builtins.int
+    SEQUENCE_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGED_BELOW_FIELD_NUMBER: _builtins.int
+    client_id: _builtins.int
     """A random number that the client picked when it started; must not be 0. With access control enforced, teams that pick the same
     number do not share responses.
     """
-    sequence: builtins.int
+    sequence: _builtins.int
     """Sequence number of the operation within the client, starting at 1. Never reuse it for another operation."""
-    acknowledged_below: builtins.int
+    acknowledged_below: _builtins.int
     """The client has received the responses of all its operations with a lower sequence number and will not retry them,
     so the members may delete those responses. 0 acknowledges nothing.
     """
     def __init__(
         self,
         *,
-        client_id: builtins.int = ...,
-        sequence: builtins.int = ...,
-        acknowledged_below: builtins.int = ...,
+        client_id: _builtins.int = ...,
+        sequence: _builtins.int = ...,
+        acknowledged_below: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["acknowledged_below", b"acknowledged_below", "client_id", b"client_id", "sequence", b"sequence"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_below", b"acknowledged_below", "client_id", b"client_id", "sequence", b"sequence"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___OperationId = OperationId
+Global___OperationId: _TypeAlias = OperationId  # noqa: Y015

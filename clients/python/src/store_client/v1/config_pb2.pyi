@@ -9,29 +9,30 @@ with '.'. The versions of an entry are numbered from 1. Every change takes the n
 a canary release. Numbering continues after a deletion, so a version number is never reused. For the same
 reason, a new entry can start above 1 once entries have been purged.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _ConfigType:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _ConfigTypeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_ConfigType.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _ConfigTypeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConfigType.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     CONFIG_TYPE_TEXT: _ConfigType.ValueType  # 0
     """Plain text. Only the UTF-8 encoding is checked."""
     CONFIG_TYPE_JSON: _ConfigType.ValueType  # 1
@@ -68,14 +69,14 @@ CONFIG_TYPE_INI: ConfigType.ValueType  # 6
 """INI, as in Python's configparser, php.ini and my.cnf. An entry reports it in `text_type`."""
 CONFIG_TYPE_DOTENV: ConfigType.ValueType  # 7
 """A .env file, as in python-dotenv and Docker Compose. An entry reports it in `text_type`."""
-global___ConfigType = ConfigType
+Global___ConfigType: _TypeAlias = ConfigType  # noqa: Y015
 
 class _ConfigCause:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _ConfigCauseEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_ConfigCause.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _ConfigCauseEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConfigCause.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     CONFIG_CAUSE_PUBLISH: _ConfigCause.ValueType  # 0
     CONFIG_CAUSE_ROLLBACK: _ConfigCause.ValueType  # 1
     """A rollback, which republishes the content of an older version."""
@@ -94,14 +95,14 @@ CONFIG_CAUSE_GRAY: ConfigCause.ValueType  # 2
 """A canary release, which is later promoted or aborted."""
 CONFIG_CAUSE_DELETE: ConfigCause.ValueType  # 3
 """Deletion of the entry; the version has no content."""
-global___ConfigCause = ConfigCause
+Global___ConfigCause: _TypeAlias = ConfigCause  # noqa: Y015
 
 class _ConfigChangeKind:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _ConfigChangeKindEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_ConfigChangeKind.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _ConfigChangeKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConfigChangeKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     CONFIG_CHANGE_KIND_NEXT: _ConfigChangeKind.ValueType  # 0
     """The next version in order."""
     CONFIG_CHANGE_KIND_PRESENT: _ConfigChangeKind.ValueType  # 1
@@ -125,239 +126,259 @@ CONFIG_CHANGE_KIND_LAGGED: ConfigChangeKind.ValueType  # 3
 """The current version. The subscriber was too slow, so intermediate versions were skipped."""
 CONFIG_CHANGE_KIND_REVERTED: ConfigChangeKind.ValueType  # 4
 """An older version applies again, because a canary release was aborted or no longer selects this instance."""
-global___ConfigChangeKind = ConfigChangeKind
+Global___ConfigChangeKind: _TypeAlias = ConfigChangeKind  # noqa: Y015
 
-@typing_extensions.final
-class ConfigKey(google.protobuf.message.Message):
+@_typing.final
+class ConfigKey(_message.Message):
     """Name of an entry."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    group: builtins.str
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
     """Group."""
-    name: builtins.str
+    name: _builtins.str
     """Name within the group."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "name", b"name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigKey = ConfigKey
+Global___ConfigKey: _TypeAlias = ConfigKey  # noqa: Y015
 
-@typing_extensions.final
-class ConfigEntry(google.protobuf.message.Message):
+@_typing.final
+class ConfigEntry(_message.Message):
     """One version of an entry."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    TYPE_FIELD_NUMBER: builtins.int
-    CONTENT_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    DESCRIPTION_FIELD_NUMBER: builtins.int
-    CHECKSUM_FIELD_NUMBER: builtins.int
-    SIZE_BYTES_FIELD_NUMBER: builtins.int
-    CAUSE_FIELD_NUMBER: builtins.int
-    FROM_VERSION_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    FROM_ADDRESS_FIELD_NUMBER: builtins.int
-    PUBLISHED_AT_MS_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    GRAY_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    JSON_FIELD_NUMBER: builtins.int
-    FROM_INTERFACE_FIELD_NUMBER: builtins.int
-    JSON_DOCUMENTS_FIELD_NUMBER: builtins.int
-    CANARY_STEPS_FIELD_NUMBER: builtins.int
-    SECRET_FIELD_NUMBER: builtins.int
-    MASKED_FIELD_NUMBER: builtins.int
-    TEXT_TYPE_FIELD_NUMBER: builtins.int
-    GUESSED_TYPE_FIELD_NUMBER: builtins.int
-    RESOLUTION_FIELD_NUMBER: builtins.int
-    USES_GRAY_FIELD_NUMBER: builtins.int
-    REVIEW_FIELD_NUMBER: builtins.int
-    PRINCIPAL_NAME_FIELD_NUMBER: builtins.int
-    ORIGIN_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    TYPE_FIELD_NUMBER: _builtins.int
+    CONTENT_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    DESCRIPTION_FIELD_NUMBER: _builtins.int
+    CHECKSUM_FIELD_NUMBER: _builtins.int
+    SIZE_BYTES_FIELD_NUMBER: _builtins.int
+    CAUSE_FIELD_NUMBER: _builtins.int
+    FROM_VERSION_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    FROM_ADDRESS_FIELD_NUMBER: _builtins.int
+    PUBLISHED_AT_MS_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    GRAY_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    JSON_FIELD_NUMBER: _builtins.int
+    FROM_INTERFACE_FIELD_NUMBER: _builtins.int
+    JSON_DOCUMENTS_FIELD_NUMBER: _builtins.int
+    CANARY_STEPS_FIELD_NUMBER: _builtins.int
+    SECRET_FIELD_NUMBER: _builtins.int
+    MASKED_FIELD_NUMBER: _builtins.int
+    TEXT_TYPE_FIELD_NUMBER: _builtins.int
+    GUESSED_TYPE_FIELD_NUMBER: _builtins.int
+    RESOLUTION_FIELD_NUMBER: _builtins.int
+    USES_GRAY_FIELD_NUMBER: _builtins.int
+    REVIEW_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_NAME_FIELD_NUMBER: _builtins.int
+    ORIGIN_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """Number of the version, starting at 1."""
-    type: global___ConfigType.ValueType
+    type: Global___ConfigType.ValueType
     """Never INI or DOTENV, which older clients do not know. Such an entry has the type TEXT, and a `text_type`."""
-    content: builtins.bytes
+    content: _builtins.bytes
     """The content, 0 to 983040 bytes of UTF-8. Absent if only metadata was requested."""
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """At most 32 labels, names 1 to 63 and values 0 to 255 characters."""
-    description: builtins.str
+    description: _builtins.str
     """What the entry is for, at most 1024 characters."""
-    checksum: builtins.bytes
+    checksum: _builtins.bytes
     """SHA-256 of the content, 32 bytes."""
-    size_bytes: builtins.int
+    size_bytes: _builtins.int
     """Size of the content."""
-    cause: global___ConfigCause.ValueType
-    from_version: builtins.int
+    cause: Global___ConfigCause.ValueType
+    from_version: _builtins.int
     """For ROLLBACK: the version that the content comes from; else 0."""
-    principal: builtins.str
+    principal: _builtins.str
     """The authenticated principal that created the version; empty means "anonymous"."""
-    author: builtins.str
+    author: _builtins.str
     """The author, as given by the publisher. It is not verified."""
-    comment: builtins.str
+    comment: _builtins.str
     """The publisher's comment on the change."""
-    from_address: builtins.str
+    from_address: _builtins.str
     """Address that the publish request came from."""
-    published_at_ms: builtins.int
+    published_at_ms: _builtins.int
     """When the version was published, by the leader's clock, in ms since 1970."""
-    revision: builtins.int
+    revision: _builtins.int
     """Revision at which the version was created."""
-    gray: builtins.bool
+    gray: _builtins.bool
     """True if the version belongs to an active or aborted canary release, and so has never been the newest version."""
-    deleted: builtins.bool
+    deleted: _builtins.bool
     """True if this version is a deletion. The cause is then DELETE, and there is no content."""
-    json: builtins.bytes
+    json: _builtins.bytes
     """The content as JSON, if requested and if the type is structured: JSON, single-document YAML, TOML, INI, or
     properties and dotenv (as one flat object). Otherwise empty.
     """
-    from_interface: builtins.str
+    from_interface: _builtins.str
     """The API that the publish request came through; empty means "store.v1"."""
-    json_documents: builtins.bytes
+    json_documents: _builtins.bytes
     """For multi-document YAML, the documents as a JSON array, if requested. `json` is then empty."""
-    @property
-    def canary_steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigCanaryStep]:
-        """The steps of the version's canary release after its start, oldest first. Beyond 16 KiB, the oldest are deleted."""
-    secret: builtins.bool
+    secret: _builtins.bool
     """True if the version is secret: its content is stored encrypted, and reading it needs the action REVEAL. With
     `resolve`, also true if a placeholder used a secret entry.
     """
-    masked: builtins.bool
+    masked: _builtins.bool
     """True if the content, checksum and size of a secret version are withheld. Get and Subscribe return them."""
-    text_type: global___ConfigType.ValueType
+    text_type: Global___ConfigType.ValueType
     """INI or DOTENV if the content has that format; otherwise TEXT."""
-    guessed_type: global___ConfigType.ValueType
+    guessed_type: Global___ConfigType.ValueType
     """INI or DOTENV if the entry's format was only guessed, whether or not this version is well-formed; otherwise TEXT."""
-    resolution: builtins.str
+    resolution: _builtins.str
     """Only with `resolve`: identifies the versions of the other entries that the placeholders used; empty if they used
     none. Equal `version` and `resolution` mean equal content, on every member. The value is opaque, has at most 32768
     ASCII characters, and says nothing about secret values. Members that ignore ConfigSubscription.resolve never set it.
     """
-    uses_gray: builtins.bool
+    uses_gray: _builtins.bool
     """Only with `resolve`: true if a placeholder used a canary version of another entry."""
-    @property
-    def review(self) -> global___ConfigReview:
-        """Set if the version was approved, or overrode an approval rule."""
-    principal_name: builtins.str
+    principal_name: _builtins.str
     """The name that an identity provider gave the principal, such as a person's full name; otherwise empty. It is not unique."""
-    @property
-    def origin(self) -> global___ConfigOrigin:
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """At most 32 labels, names 1 to 63 and values 0 to 255 characters."""
+
+    @_builtins.property
+    def canary_steps(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigCanaryStep]:
+        """The steps of the version's canary release after its start, oldest first. Beyond 16 KiB, the oldest are deleted."""
+
+    @_builtins.property
+    def review(self) -> Global___ConfigReview:
+        """Set if the version was approved, or overrode an approval rule."""
+
+    @_builtins.property
+    def origin(self) -> Global___ConfigOrigin:
         """Set if the version is a copy from another region. Its author, comment and review are then those of the original."""
+
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        type: global___ConfigType.ValueType = ...,
-        content: builtins.bytes = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        description: builtins.str = ...,
-        checksum: builtins.bytes = ...,
-        size_bytes: builtins.int = ...,
-        cause: global___ConfigCause.ValueType = ...,
-        from_version: builtins.int = ...,
-        principal: builtins.str = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        from_address: builtins.str = ...,
-        published_at_ms: builtins.int = ...,
-        revision: builtins.int = ...,
-        gray: builtins.bool = ...,
-        deleted: builtins.bool = ...,
-        json: builtins.bytes = ...,
-        from_interface: builtins.str = ...,
-        json_documents: builtins.bytes = ...,
-        canary_steps: collections.abc.Iterable[global___ConfigCanaryStep] | None = ...,
-        secret: builtins.bool = ...,
-        masked: builtins.bool = ...,
-        text_type: global___ConfigType.ValueType = ...,
-        guessed_type: global___ConfigType.ValueType = ...,
-        resolution: builtins.str = ...,
-        uses_gray: builtins.bool = ...,
-        review: global___ConfigReview | None = ...,
-        principal_name: builtins.str = ...,
-        origin: global___ConfigOrigin | None = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        type: Global___ConfigType.ValueType = ...,
+        content: _builtins.bytes = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        description: _builtins.str = ...,
+        checksum: _builtins.bytes = ...,
+        size_bytes: _builtins.int = ...,
+        cause: Global___ConfigCause.ValueType = ...,
+        from_version: _builtins.int = ...,
+        principal: _builtins.str = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        from_address: _builtins.str = ...,
+        published_at_ms: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        gray: _builtins.bool = ...,
+        deleted: _builtins.bool = ...,
+        json: _builtins.bytes = ...,
+        from_interface: _builtins.str = ...,
+        json_documents: _builtins.bytes = ...,
+        canary_steps: _abc.Iterable[Global___ConfigCanaryStep] | None = ...,
+        secret: _builtins.bool = ...,
+        masked: _builtins.bool = ...,
+        text_type: Global___ConfigType.ValueType = ...,
+        guessed_type: Global___ConfigType.ValueType = ...,
+        resolution: _builtins.str = ...,
+        uses_gray: _builtins.bool = ...,
+        review: Global___ConfigReview | None = ...,
+        principal_name: _builtins.str = ...,
+        origin: Global___ConfigOrigin | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "key", b"key", "origin", b"origin", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "origin", b"origin", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "key", b"key", "origin", b"origin", "review", b"review"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "origin", b"origin", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__review: _TypeAlias = _typing.Literal["review"]  # noqa: Y015
+    _WhichOneofArgType__review: _TypeAlias = _typing.Literal["_review", b"_review"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__review) -> _WhichOneofReturnType__review | None: ...
 
-global___ConfigEntry = ConfigEntry
+Global___ConfigEntry: _TypeAlias = ConfigEntry  # noqa: Y015
 
-@typing_extensions.final
-class ConfigOrigin(google.protobuf.message.Message):
+@_typing.final
+class ConfigOrigin(_message.Message):
     """The original of a copied version."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REGION_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    PUBLISHED_AT_MS_FIELD_NUMBER: builtins.int
-    region: builtins.str
+    REGION_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    PUBLISHED_AT_MS_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
     """Its home."""
-    version: builtins.int
+    version: _builtins.int
     """Its number, its revision, its publisher and its time there."""
-    revision: builtins.int
-    principal: builtins.str
-    published_at_ms: builtins.int
+    revision: _builtins.int
+    principal: _builtins.str
+    published_at_ms: _builtins.int
     def __init__(
         self,
         *,
-        region: builtins.str = ...,
-        version: builtins.int = ...,
-        revision: builtins.int = ...,
-        principal: builtins.str = ...,
-        published_at_ms: builtins.int = ...,
+        region: _builtins.str = ...,
+        version: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        principal: _builtins.str = ...,
+        published_at_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["principal", b"principal", "published_at_ms", b"published_at_ms", "region", b"region", "revision", b"revision", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["principal", b"principal", "published_at_ms", b"published_at_ms", "region", b"region", "revision", b"revision", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigOrigin = ConfigOrigin
+Global___ConfigOrigin: _TypeAlias = ConfigOrigin  # noqa: Y015
 
-@typing_extensions.final
-class ConfigCanaryStep(google.protobuf.message.Message):
+@_typing.final
+class ConfigCanaryStep(_message.Message):
     """A change of a canary release that creates no version."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _Action:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _ActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ConfigCanaryStep._Action.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _ActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ConfigCanaryStep._Action.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         ACTION_UNSPECIFIED: ConfigCanaryStep._Action.ValueType  # 0
         """Not set."""
         ACTION_RULE_CHANGED: ConfigCanaryStep._Action.ValueType  # 1
@@ -373,1143 +394,1289 @@ class ConfigCanaryStep(google.protobuf.message.Message):
     ACTION_PROMOTED: ConfigCanaryStep.Action.ValueType  # 2
     ACTION_ABORTED: ConfigCanaryStep.Action.ValueType  # 3
 
-    ACTION_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    AT_MS_FIELD_NUMBER: builtins.int
-    REVIEW_FIELD_NUMBER: builtins.int
-    PRINCIPAL_NAME_FIELD_NUMBER: builtins.int
-    action: global___ConfigCanaryStep.Action.ValueType
-    principal: builtins.str
+    ACTION_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    AT_MS_FIELD_NUMBER: _builtins.int
+    REVIEW_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_NAME_FIELD_NUMBER: _builtins.int
+    action: Global___ConfigCanaryStep.Action.ValueType
+    principal: _builtins.str
     """The authenticated principal; empty means "anonymous"."""
-    author: builtins.str
+    author: _builtins.str
     """As given in the request."""
-    comment: builtins.str
-    at_ms: builtins.int
+    comment: _builtins.str
+    at_ms: _builtins.int
     """By the leader's clock, in ms since 1970."""
-    @property
-    def review(self) -> global___ConfigReview:
-        """Set if the step was approved, or overrode an approval rule."""
-    principal_name: builtins.str
+    principal_name: _builtins.str
     """As in ConfigEntry."""
+    @_builtins.property
+    def review(self) -> Global___ConfigReview:
+        """Set if the step was approved, or overrode an approval rule."""
+
     def __init__(
         self,
         *,
-        action: global___ConfigCanaryStep.Action.ValueType = ...,
-        principal: builtins.str = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        at_ms: builtins.int = ...,
-        review: global___ConfigReview | None = ...,
-        principal_name: builtins.str = ...,
+        action: Global___ConfigCanaryStep.Action.ValueType = ...,
+        principal: _builtins.str = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        at_ms: _builtins.int = ...,
+        review: Global___ConfigReview | None = ...,
+        principal_name: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_review", b"_review", "review", b"review"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_review", b"_review", "action", b"action", "at_ms", b"at_ms", "author", b"author", "comment", b"comment", "principal", b"principal", "principal_name", b"principal_name", "review", b"review"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "review", b"review"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "action", b"action", "at_ms", b"at_ms", "author", b"author", "comment", b"comment", "principal", b"principal", "principal_name", b"principal_name", "review", b"review"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__review: _TypeAlias = _typing.Literal["review"]  # noqa: Y015
+    _WhichOneofArgType__review: _TypeAlias = _typing.Literal["_review", b"_review"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__review) -> _WhichOneofReturnType__review | None: ...
 
-global___ConfigCanaryStep = ConfigCanaryStep
+Global___ConfigCanaryStep: _TypeAlias = ConfigCanaryStep  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReview(google.protobuf.message.Message):
+@_typing.final
+class ConfigReview(_message.Message):
     """How a change passed review: through an approved change request, or by an emergency override."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REQUEST_ID_FIELD_NUMBER: builtins.int
-    REQUESTER_FIELD_NUMBER: builtins.int
-    APPROVER_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    REQUESTER_NAME_FIELD_NUMBER: builtins.int
-    APPROVER_NAME_FIELD_NUMBER: builtins.int
-    request_id: builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    REQUESTER_FIELD_NUMBER: _builtins.int
+    APPROVER_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    REQUESTER_NAME_FIELD_NUMBER: _builtins.int
+    APPROVER_NAME_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.int
     """The id of the change request, and the principals that submitted and approved it. Not set for an override."""
-    requester: builtins.str
-    approver: builtins.str
-    override_reason: builtins.str
+    requester: _builtins.str
+    approver: _builtins.str
+    override_reason: _builtins.str
     """The reason that was given for an override."""
-    requester_name: builtins.str
+    requester_name: _builtins.str
     """The names that an identity provider gave the requester and the approver; otherwise empty."""
-    approver_name: builtins.str
+    approver_name: _builtins.str
     def __init__(
         self,
         *,
-        request_id: builtins.int = ...,
-        requester: builtins.str = ...,
-        approver: builtins.str = ...,
-        override_reason: builtins.str = ...,
-        requester_name: builtins.str = ...,
-        approver_name: builtins.str = ...,
+        request_id: _builtins.int = ...,
+        requester: _builtins.str = ...,
+        approver: _builtins.str = ...,
+        override_reason: _builtins.str = ...,
+        requester_name: _builtins.str = ...,
+        approver_name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["approver", b"approver", "approver_name", b"approver_name", "override_reason", b"override_reason", "request_id", b"request_id", "requester", b"requester", "requester_name", b"requester_name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["approver", b"approver", "approver_name", b"approver_name", "override_reason", b"override_reason", "request_id", b"request_id", "requester", b"requester", "requester_name", b"requester_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReview = ConfigReview
+Global___ConfigReview: _TypeAlias = ConfigReview  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDraft(google.protobuf.message.Message):
+@_typing.final
+class ConfigDraft(_message.Message):
     """An entry to be published."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    KEY_FIELD_NUMBER: builtins.int
-    TYPE_FIELD_NUMBER: builtins.int
-    CONTENT_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    DESCRIPTION_FIELD_NUMBER: builtins.int
-    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
-    KEEP_METADATA_FIELD_NUMBER: builtins.int
-    KEEP_TYPE_FIELD_NUMBER: builtins.int
-    KEEP_LABELS_FIELD_NUMBER: builtins.int
-    KEEP_DESCRIPTION_FIELD_NUMBER: builtins.int
-    SECRET_FIELD_NUMBER: builtins.int
-    GUESSED_TYPE_FIELD_NUMBER: builtins.int
-    SECRET_TYPE_FIELD_NUMBER: builtins.int
-    PLAIN_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    type: global___ConfigType.ValueType
-    content: builtins.bytes
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
-    description: builtins.str
-    expected_version: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    TYPE_FIELD_NUMBER: _builtins.int
+    CONTENT_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    DESCRIPTION_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    KEEP_METADATA_FIELD_NUMBER: _builtins.int
+    KEEP_TYPE_FIELD_NUMBER: _builtins.int
+    KEEP_LABELS_FIELD_NUMBER: _builtins.int
+    KEEP_DESCRIPTION_FIELD_NUMBER: _builtins.int
+    SECRET_FIELD_NUMBER: _builtins.int
+    GUESSED_TYPE_FIELD_NUMBER: _builtins.int
+    SECRET_TYPE_FIELD_NUMBER: _builtins.int
+    PLAIN_FIELD_NUMBER: _builtins.int
+    type: Global___ConfigType.ValueType
+    content: _builtins.bytes
+    description: _builtins.str
+    expected_version: _builtins.int
     """Compare-and-swap: the number that the newest version must have. 0 means that the entry must not exist, or must be
     deleted. If absent, any version is accepted.
     """
-    keep_metadata: builtins.bool
+    keep_metadata: _builtins.bool
     """If the entry exists, keeps the type, labels and description of its newest version and ignores those given here."""
-    keep_type: builtins.bool
+    keep_type: _builtins.bool
     """Like keep_metadata, but for a single field each."""
-    keep_labels: builtins.bool
-    keep_description: builtins.bool
-    secret: builtins.bool
+    keep_labels: _builtins.bool
+    keep_description: _builtins.bool
+    secret: _builtins.bool
     """Makes the entry secret, and deletes its versions that are not. Later versions are secret, whatever this field
     says, until a draft is `plain`. Without the action REVEAL, a secret draft always counts as a change.
     """
-    guessed_type: global___ConfigType.ValueType
+    guessed_type: Global___ConfigType.ValueType
     """INI or DOTENV if a file name suggests that format; `type` must then be TEXT. It implies keep_type. A new entry
     remembers the guess: each of its versions has that format if it is well-formed, and is otherwise text, with a warning.
     """
-    secret_type: global___ConfigType.ValueType
+    secret_type: Global___ConfigType.ValueType
     """Only with `secret`: replaces `type`. A member below feature level 9 ignores `secret`, and stores plain text. To make it
     refuse the draft instead, give the type here and set `type` to -1.
     """
-    plain: builtins.bool
+    plain: _builtins.bool
     """Makes a secret entry plain again, also a deleted one. Its earlier versions stay secret. This needs the actions MANAGE
     and REVEAL, and is audited. Not with `secret`, and not in a canary release. A member below feature level 13 ignores it.
     """
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        type: global___ConfigType.ValueType = ...,
-        content: builtins.bytes = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        description: builtins.str = ...,
-        expected_version: builtins.int | None = ...,
-        keep_metadata: builtins.bool = ...,
-        keep_type: builtins.bool = ...,
-        keep_labels: builtins.bool = ...,
-        keep_description: builtins.bool = ...,
-        secret: builtins.bool = ...,
-        guessed_type: global___ConfigType.ValueType = ...,
-        secret_type: global___ConfigType.ValueType | None = ...,
-        plain: builtins.bool = ...,
+        key: Global___ConfigKey | None = ...,
+        type: Global___ConfigType.ValueType = ...,
+        content: _builtins.bytes = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        description: _builtins.str = ...,
+        expected_version: _builtins.int | None = ...,
+        keep_metadata: _builtins.bool = ...,
+        keep_type: _builtins.bool = ...,
+        keep_labels: _builtins.bool = ...,
+        keep_description: _builtins.bool = ...,
+        secret: _builtins.bool = ...,
+        guessed_type: Global___ConfigType.ValueType = ...,
+        secret_type: Global___ConfigType.ValueType | None = ...,
+        plain: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "expected_version", b"expected_version", "key", b"key", "secret_type", b"secret_type"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "plain", b"plain", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_secret_type", b"_secret_type"]) -> typing_extensions.Literal["secret_type"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "expected_version", b"expected_version", "key", b"key", "secret_type", b"secret_type"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "plain", b"plain", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    _WhichOneofReturnType__secret_type: _TypeAlias = _typing.Literal["secret_type"]  # noqa: Y015
+    _WhichOneofArgType__secret_type: _TypeAlias = _typing.Literal["_secret_type", b"_secret_type"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__secret_type) -> _WhichOneofReturnType__secret_type | None: ...
 
-global___ConfigDraft = ConfigDraft
+Global___ConfigDraft: _TypeAlias = ConfigDraft  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPublishRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPublishRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    DRAFTS_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    FORCE_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    ALLOW_UNKNOWN_SERVICES_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    ASSUMED_SCHEMAS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    DRAFTS_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    FORCE_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    ALLOW_UNKNOWN_SERVICES_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ASSUMED_SCHEMAS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def drafts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
-        """1 to 64 distinct entries."""
-    author: builtins.str
+    author: _builtins.str
     """The author, at most 128 characters. It is recorded in addition to the authenticated principal."""
-    comment: builtins.str
+    comment: _builtins.str
     """The reason for the change, at most 1024 characters."""
-    force: builtins.bool
+    force: _builtins.bool
     """Creates a new version even if an entry is unchanged."""
-    dry_run: builtins.bool
+    dry_run: _builtins.bool
     """Validates the request and returns the diffs, without changing anything."""
-    allow_unknown_services: builtins.bool
+    allow_unknown_services: _builtins.bool
     """Accepts gateways whose target services do not exist yet. An import needs this, because an export holds no services."""
-    keep_protection: builtins.bool
+    keep_protection: _builtins.bool
     """Refuses a change that removes TLS, authorization or a JWT check from a traffic policy or a gateway, instead of
     warning about it. The error is SCHEMA_VIOLATED, with "protection removed" as its detail `reason`.
     """
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """The reason for an emergency override, at most 1024 characters. If set, the write is made although a rule requires
     approval (store.v1.Review). That needs the action OVERRIDE, is audited, and shows in the history.
     """
-    @property
-    def assumed_schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchema]:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
+        """1 to 64 distinct entries."""
+
+    @_builtins.property
+    def assumed_schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchema]:
         """Dry run only: validates the drafts as if these schemas were attached in place of the present ones. An empty schema
         stands for none. At most 128; each needs the permission to set it.
         """
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        drafts: collections.abc.Iterable[global___ConfigDraft] | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        force: builtins.bool = ...,
-        dry_run: builtins.bool = ...,
-        allow_unknown_services: builtins.bool = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
-        assumed_schemas: collections.abc.Iterable[global___ConfigSchema] | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        drafts: _abc.Iterable[Global___ConfigDraft] | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        force: _builtins.bool = ...,
+        dry_run: _builtins.bool = ...,
+        allow_unknown_services: _builtins.bool = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
+        assumed_schemas: _abc.Iterable[Global___ConfigSchema] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "allow_unknown_services", b"allow_unknown_services", "assumed_schemas", b"assumed_schemas", "author", b"author", "comment", b"comment", "drafts", b"drafts", "dry_run", b"dry_run", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow_unknown_services", b"allow_unknown_services", "assumed_schemas", b"assumed_schemas", "author", b"author", "comment", b"comment", "drafts", b"drafts", "dry_run", b"dry_run", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigPublishRequest = ConfigPublishRequest
+Global___ConfigPublishRequest: _TypeAlias = ConfigPublishRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigOutcome(google.protobuf.message.Message):
+@_typing.final
+class ConfigOutcome(_message.Message):
     """The effect of a publish request, or of its dry run, on one entry."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    PREVIOUS_VERSION_FIELD_NUMBER: builtins.int
-    CHANGED_FIELD_NUMBER: builtins.int
-    DIFF_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    PREVIOUS_VERSION_FIELD_NUMBER: _builtins.int
+    CHANGED_FIELD_NUMBER: _builtins.int
+    DIFF_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """The newest version after the request."""
-    previous_version: builtins.int
+    previous_version: _builtins.int
     """The newest version before the request; 0 if the entry did not exist."""
-    changed: builtins.bool
+    changed: _builtins.bool
     """Whether a new version was created; false if the entry was unchanged."""
-    diff: builtins.str
+    diff: _builtins.str
     """Dry run only: the change as a unified diff."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        previous_version: builtins.int = ...,
-        changed: builtins.bool = ...,
-        diff: builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        previous_version: _builtins.int = ...,
+        changed: _builtins.bool = ...,
+        diff: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["changed", b"changed", "diff", b"diff", "key", b"key", "previous_version", b"previous_version", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changed", b"changed", "diff", b"diff", "key", b"key", "previous_version", b"previous_version", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigOutcome = ConfigOutcome
+Global___ConfigOutcome: _TypeAlias = ConfigOutcome  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPublishResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPublishResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    OUTCOMES_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigOutcome]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    OUTCOMES_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def outcomes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigOutcome]:
         """In the order of the request."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
         Spring application would read differently.
         """
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        outcomes: collections.abc.Iterable[global___ConfigOutcome] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        outcomes: _abc.Iterable[Global___ConfigOutcome] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigPublishResponse = ConfigPublishResponse
+Global___ConfigPublishResponse: _TypeAlias = ConfigPublishResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigInstance(google.protobuf.message.Message):
+@_typing.final
+class ConfigInstance(_message.Message):
     """Identifies the application instance that reads or subscribes. During a canary release, it determines which version
     the instance gets.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    ID_FIELD_NUMBER: builtins.int
-    ADDRESS_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    id: builtins.str
+    ID_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
     """Id of the instance, at most 128 characters. Percentage rules select by this id. A subscriber without an id does not
     appear in the rollout status.
     """
-    address: builtins.str
+    address: _builtins.str
     """IP address; empty means the connection's source address."""
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
         """At most 32 labels."""
+
     def __init__(
         self,
         *,
-        id: builtins.str = ...,
-        address: builtins.str = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
+        id: _builtins.str = ...,
+        address: _builtins.str = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["address", b"address", "id", b"id", "labels", b"labels"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "id", b"id", "labels", b"labels"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigInstance = ConfigInstance
+Global___ConfigInstance: _TypeAlias = ConfigInstance  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGetRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigGetRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    SEEN_BY_FIELD_NUMBER: builtins.int
-    RESOLVE_FIELD_NUMBER: builtins.int
-    METADATA_ONLY_FIELD_NUMBER: builtins.int
-    WITH_JSON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    SEEN_BY_FIELD_NUMBER: _builtins.int
+    RESOLVE_FIELD_NUMBER: _builtins.int
+    METADATA_ONLY_FIELD_NUMBER: _builtins.int
+    WITH_JSON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
+    version: _builtins.int
     """The version to read; 0 means the newest one. Must be 0 if `seen_by` is set."""
-    @property
-    def seen_by(self) -> global___ConfigInstance:
-        """Returns the version that this instance should see, taking a canary release into account."""
-    resolve: builtins.bool
+    resolve: _builtins.bool
     """Resolves placeholders. `${group/name:key}` becomes the value of a key in another entry; the key is a path such as
     db.hosts[0], or a JSON pointer. `${group/name}` becomes that entry's whole content. Substituted values are quoted
     and escaped for this entry's type. Write `$${` for a literal `${`. At most 1000 placeholders, nested at most 16
     deep. FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED names the missing value or the cycle.
     """
-    metadata_only: builtins.bool
+    metadata_only: _builtins.bool
     """Omits the content."""
-    with_json: builtins.bool
+    with_json: _builtins.bool
     """Also returns the content as JSON."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def seen_by(self) -> Global___ConfigInstance:
+        """Returns the version that this instance should see, taking a canary release into account."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        seen_by: global___ConfigInstance | None = ...,
-        resolve: builtins.bool = ...,
-        metadata_only: builtins.bool = ...,
-        with_json: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        seen_by: Global___ConfigInstance | None = ...,
+        resolve: _builtins.bool = ...,
+        metadata_only: _builtins.bool = ...,
+        with_json: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_seen_by", b"_seen_by", "key", b"key", "read", b"read", "seen_by", b"seen_by"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_seen_by", b"_seen_by", "key", b"key", "metadata_only", b"metadata_only", "namespace", b"namespace", "read", b"read", "resolve", b"resolve", "seen_by", b"seen_by", "version", b"version", "with_json", b"with_json"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_seen_by", b"_seen_by"]) -> typing_extensions.Literal["seen_by"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_seen_by", b"_seen_by", "key", b"key", "read", b"read", "seen_by", b"seen_by"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seen_by", b"_seen_by", "key", b"key", "metadata_only", b"metadata_only", "namespace", b"namespace", "read", b"read", "resolve", b"resolve", "seen_by", b"seen_by", "version", b"version", "with_json", b"with_json"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__seen_by: _TypeAlias = _typing.Literal["seen_by"]  # noqa: Y015
+    _WhichOneofArgType__seen_by: _TypeAlias = _typing.Literal["_seen_by", b"_seen_by"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__seen_by) -> _WhichOneofReturnType__seen_by | None: ...
 
-global___ConfigGetRequest = ConfigGetRequest
+Global___ConfigGetRequest: _TypeAlias = ConfigGetRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGetResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigGetResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ENTRY_FIELD_NUMBER: builtins.int
-    NEWEST_VERSION_FIELD_NUMBER: builtins.int
-    GRAY_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def entry(self) -> global___ConfigEntry: ...
-    newest_version: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    NEWEST_VERSION_FIELD_NUMBER: _builtins.int
+    GRAY_VERSION_FIELD_NUMBER: _builtins.int
+    newest_version: _builtins.int
     """Number of the newest version; 0 if the entry is deleted."""
-    gray_version: builtins.int
+    gray_version: _builtins.int
     """Number of the canary version; 0 if no canary release is active."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def entry(self) -> Global___ConfigEntry: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        entry: global___ConfigEntry | None = ...,
-        newest_version: builtins.int = ...,
-        gray_version: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        entry: Global___ConfigEntry | None = ...,
+        newest_version: _builtins.int = ...,
+        gray_version: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "gray_version", b"gray_version", "header", b"header", "newest_version", b"newest_version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "gray_version", b"gray_version", "header", b"header", "newest_version", b"newest_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigGetResponse = ConfigGetResponse
+Global___ConfigGetResponse: _TypeAlias = ConfigGetResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigListRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigListRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_PREFIX_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    WITH_CONTENT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_PREFIX_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    WITH_CONTENT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    group: builtins.str
+    group: _builtins.str
     """Only this group; empty means all."""
-    name_prefix: builtins.str
+    name_prefix: _builtins.str
     """Only names with this prefix; requires a group."""
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Only entries with all of these labels."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of entries, 1 to 1000; 0 means 1000."""
-    @property
-    def after(self) -> global___ConfigKey:
-        """Only entries after this one. For the next page, pass the last entry of the previous page."""
-    deleted: builtins.bool
+    deleted: _builtins.bool
     """Also list deleted entries."""
-    revision: builtins.int
+    revision: _builtins.int
     """Lists the entries as of this revision; 0 means the current one. Pass the revision from the first page's header to
     get consistent pages. Fails with OUT_OF_RANGE/COMPACTED if the revision has been compacted.
     """
-    with_content: builtins.bool
+    with_content: _builtins.bool
     """Also returns the content. A page is then limited to a few MiB."""
-    def __init__(
-        self,
-        *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        group: builtins.str = ...,
-        name_prefix: builtins.str = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        limit: builtins.int = ...,
-        after: global___ConfigKey | None = ...,
-        deleted: builtins.bool = ...,
-        revision: builtins.int = ...,
-        with_content: builtins.bool = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "deleted", b"deleted", "group", b"group", "labels", b"labels", "limit", b"limit", "name_prefix", b"name_prefix", "namespace", b"namespace", "read", b"read", "revision", b"revision", "with_content", b"with_content"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_after", b"_after"]) -> typing_extensions.Literal["after"] | None: ...
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Only entries with all of these labels."""
 
-global___ConfigListRequest = ConfigListRequest
-
-@typing_extensions.final
-class ConfigListResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    HEADER_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigEntry]:
-        """Without content, unless it was requested."""
-    more: builtins.bool
-    """True if more entries follow. Repeat the request with `after` set to the last entry."""
-    def __init__(
-        self,
-        *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        entries: collections.abc.Iterable[global___ConfigEntry] | None = ...,
-        more: builtins.bool = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "more", b"more"]) -> None: ...
-
-global___ConfigListResponse = ConfigListResponse
-
-@typing_extensions.final
-class ConfigBrowseRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    CONTAINS_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    group: builtins.str
-    """Only this group; empty means all."""
-    contains: builtins.str
-    """Only entries whose GROUP/NAME contains this string, ignoring case; at most 1024 characters."""
-    limit: builtins.int
-    """Maximum number of entries, 1 to 1000; 0 means 1000."""
-    @property
-    def after(self) -> global___ConfigKey:
+    @_builtins.property
+    def after(self) -> Global___ConfigKey:
         """Only entries after this one. For the next page, pass the last entry of the previous page."""
-    deleted: builtins.bool
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        group: _builtins.str = ...,
+        name_prefix: _builtins.str = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        limit: _builtins.int = ...,
+        after: Global___ConfigKey | None = ...,
+        deleted: _builtins.bool = ...,
+        revision: _builtins.int = ...,
+        with_content: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "deleted", b"deleted", "group", b"group", "labels", b"labels", "limit", b"limit", "name_prefix", b"name_prefix", "namespace", b"namespace", "read", b"read", "revision", b"revision", "with_content", b"with_content"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
+    _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__after) -> _WhichOneofReturnType__after | None: ...
+
+Global___ConfigListRequest: _TypeAlias = ConfigListRequest  # noqa: Y015
+
+@_typing.final
+class ConfigListResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
+    """True if more entries follow. Repeat the request with `after` set to the last entry."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigEntry]:
+        """Without content, unless it was requested."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        entries: _abc.Iterable[Global___ConfigEntry] | None = ...,
+        more: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "header", b"header", "more", b"more"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigListResponse: _TypeAlias = ConfigListResponse  # noqa: Y015
+
+@_typing.final
+class ConfigBrowseRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    CONTAINS_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    group: _builtins.str
+    """Only this group; empty means all."""
+    contains: _builtins.str
+    """Only entries whose GROUP/NAME contains this string, ignoring case; at most 1024 characters."""
+    limit: _builtins.int
+    """Maximum number of entries, 1 to 1000; 0 means 1000."""
+    deleted: _builtins.bool
     """Also lists deleted entries."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def after(self) -> Global___ConfigKey:
+        """Only entries after this one. For the next page, pass the last entry of the previous page."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        group: builtins.str = ...,
-        contains: builtins.str = ...,
-        limit: builtins.int = ...,
-        after: global___ConfigKey | None = ...,
-        deleted: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        group: _builtins.str = ...,
+        contains: _builtins.str = ...,
+        limit: _builtins.int = ...,
+        after: Global___ConfigKey | None = ...,
+        deleted: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "contains", b"contains", "deleted", b"deleted", "group", b"group", "limit", b"limit", "namespace", b"namespace", "read", b"read"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_after", b"_after"]) -> typing_extensions.Literal["after"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "contains", b"contains", "deleted", b"deleted", "group", b"group", "limit", b"limit", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
+    _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__after) -> _WhichOneofReturnType__after | None: ...
 
-global___ConfigBrowseRequest = ConfigBrowseRequest
+Global___ConfigBrowseRequest: _TypeAlias = ConfigBrowseRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigBrowseResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigBrowseResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    GROUPS_FIELD_NUMBER: builtins.int
-    MORE_GROUPS_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def groups(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigGroupSummary]:
-        """The first 1000 groups that have matching entries, sorted by name. `limit` and `after` do not affect them."""
-    more_groups: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    MORE_GROUPS_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more_groups: _builtins.bool
     """True if there are more groups. Narrow the request with `contains`."""
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSummary]:
-        """Sorted by group and name."""
-    more: builtins.bool
+    more: _builtins.bool
     """True if more entries follow."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigGroupSummary]:
+        """The first 1000 groups that have matching entries, sorted by name. `limit` and `after` do not affect them."""
+
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSummary]:
+        """Sorted by group and name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        groups: collections.abc.Iterable[global___ConfigGroupSummary] | None = ...,
-        more_groups: builtins.bool = ...,
-        entries: collections.abc.Iterable[global___ConfigSummary] | None = ...,
-        more: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        groups: _abc.Iterable[Global___ConfigGroupSummary] | None = ...,
+        more_groups: _builtins.bool = ...,
+        entries: _abc.Iterable[Global___ConfigSummary] | None = ...,
+        more: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "groups", b"groups", "header", b"header", "more", b"more", "more_groups", b"more_groups"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "groups", b"groups", "header", b"header", "more", b"more", "more_groups", b"more_groups"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigBrowseResponse = ConfigBrowseResponse
+Global___ConfigBrowseResponse: _TypeAlias = ConfigBrowseResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGroupSummary(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigGroupSummary(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    group: builtins.str
-    entries: builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
+    entries: _builtins.int
     """Number of matching entries."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        entries: builtins.int = ...,
+        group: _builtins.str = ...,
+        entries: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "group", b"group"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "group", b"group"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigGroupSummary = ConfigGroupSummary
+Global___ConfigGroupSummary: _TypeAlias = ConfigGroupSummary  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSummary(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSummary(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ENTRY_FIELD_NUMBER: builtins.int
-    GRAY_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def entry(self) -> global___ConfigEntry:
-        """The newest version, or the canary version if there is no other. It has no content and no labels."""
-    gray_version: builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    GRAY_VERSION_FIELD_NUMBER: _builtins.int
+    gray_version: _builtins.int
     """Number of the canary version; 0 if no canary release is active."""
+    @_builtins.property
+    def entry(self) -> Global___ConfigEntry:
+        """The newest version, or the canary version if there is no other. It has no content and no labels."""
+
     def __init__(
         self,
         *,
-        entry: global___ConfigEntry | None = ...,
-        gray_version: builtins.int = ...,
+        entry: Global___ConfigEntry | None = ...,
+        gray_version: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "gray_version", b"gray_version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "gray_version", b"gray_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSummary = ConfigSummary
+Global___ConfigSummary: _TypeAlias = ConfigSummary  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReferencesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigReferencesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    @property
-    def key(self) -> global___ConfigKey: ...
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        key: global___ConfigKey | None = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        key: Global___ConfigKey | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReferencesRequest = ConfigReferencesRequest
+Global___ConfigReferencesRequest: _TypeAlias = ConfigReferencesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReferencesResponse(google.protobuf.message.Message):
+@_typing.final
+class ConfigReferencesResponse(_message.Message):
     """The references of the newest and the canary versions."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    USES_FIELD_NUMBER: builtins.int
-    USES_WITHHELD_FIELD_NUMBER: builtins.int
-    USED_BY_FIELD_NUMBER: builtins.int
-    HIDDEN_USERS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    PROBLEM_FIELD_NUMBER: builtins.int
-    NEEDS_APPROVAL_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def uses(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigReference]:
-        """The references in the entry itself."""
-    uses_withheld: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    USES_FIELD_NUMBER: _builtins.int
+    USES_WITHHELD_FIELD_NUMBER: _builtins.int
+    USED_BY_FIELD_NUMBER: _builtins.int
+    HIDDEN_USERS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    PROBLEM_FIELD_NUMBER: _builtins.int
+    NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
+    uses_withheld: _builtins.bool
     """Whether `uses` is empty because the entry is secret."""
-    @property
-    def used_by(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigUser]:
-        """The entries that refer to the entry, the direct ones first."""
-    hidden_users: builtins.int
+    hidden_users: _builtins.int
     """The number of users that are left out because the caller may not read them, or may not reveal them."""
-    more: builtins.bool
+    more: _builtins.bool
     """Whether a list was cut off after 1000 items."""
-    problem: builtins.str
+    problem: _builtins.str
     """Why the entry cannot be resolved; empty if it can, as far as the caller may know."""
-    needs_approval: builtins.bool
+    needs_approval: _builtins.bool
     """Whether an approval rule covers the entry, by its group or through a reference."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def uses(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigReference]:
+        """The references in the entry itself."""
+
+    @_builtins.property
+    def used_by(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigUser]:
+        """The entries that refer to the entry, the direct ones first."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        uses: collections.abc.Iterable[global___ConfigReference] | None = ...,
-        uses_withheld: builtins.bool = ...,
-        used_by: collections.abc.Iterable[global___ConfigUser] | None = ...,
-        hidden_users: builtins.int = ...,
-        more: builtins.bool = ...,
-        problem: builtins.str = ...,
-        needs_approval: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        uses: _abc.Iterable[Global___ConfigReference] | None = ...,
+        uses_withheld: _builtins.bool = ...,
+        used_by: _abc.Iterable[Global___ConfigUser] | None = ...,
+        hidden_users: _builtins.int = ...,
+        more: _builtins.bool = ...,
+        problem: _builtins.str = ...,
+        needs_approval: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReferencesResponse = ConfigReferencesResponse
+Global___ConfigReferencesResponse: _TypeAlias = ConfigReferencesResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReference(google.protobuf.message.Message):
+@_typing.final
+class ConfigReference(_message.Message):
     """A reference to an entry. In the target of a Spring import, "*" stands for any text."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    SPRING_IMPORT_FIELD_NUMBER: builtins.int
-    OPTIONAL_FIELD_NUMBER: builtins.int
-    MISSING_FIELD_NUMBER: builtins.int
-    group: builtins.str
-    name: builtins.str
-    spring_import: builtins.bool
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SPRING_IMPORT_FIELD_NUMBER: _builtins.int
+    OPTIONAL_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
+    name: _builtins.str
+    spring_import: _builtins.bool
     """False for a placeholder."""
-    optional: builtins.bool
+    optional: _builtins.bool
     """Whether the import works without its target."""
-    missing: builtins.bool
+    missing: _builtins.bool
     """Whether the target does not exist; false if the caller may not read it."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        spring_import: builtins.bool = ...,
-        optional: builtins.bool = ...,
-        missing: builtins.bool = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        spring_import: _builtins.bool = ...,
+        optional: _builtins.bool = ...,
+        missing: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "missing", b"missing", "name", b"name", "optional", b"optional", "spring_import", b"spring_import"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "missing", b"missing", "name", b"name", "optional", b"optional", "spring_import", b"spring_import"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReference = ConfigReference
+Global___ConfigReference: _TypeAlias = ConfigReference  # noqa: Y015
 
-@typing_extensions.final
-class ConfigUser(google.protobuf.message.Message):
+@_typing.final
+class ConfigUser(_message.Message):
     """An entry that refers to another one."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    DIRECT_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    direct: builtins.bool
+    KEY_FIELD_NUMBER: _builtins.int
+    DIRECT_FIELD_NUMBER: _builtins.int
+    direct: _builtins.bool
     """False if it does so only through other entries."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        direct: builtins.bool = ...,
+        key: Global___ConfigKey | None = ...,
+        direct: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["direct", b"direct", "key", b"key"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["direct", b"direct", "key", b"key"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigUser = ConfigUser
+Global___ConfigUser: _TypeAlias = ConfigUser  # noqa: Y015
 
-@typing_extensions.final
-class ConfigValidateRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigValidateRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    TYPE_FIELD_NUMBER: builtins.int
-    CONTENT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    TYPE_FIELD_NUMBER: _builtins.int
+    CONTENT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def key(self) -> global___ConfigKey: ...
-    type: global___ConfigType.ValueType
-    content: builtins.bytes
+    type: Global___ConfigType.ValueType
+    content: _builtins.bytes
     """At most 983040 bytes."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        key: global___ConfigKey | None = ...,
-        type: global___ConfigType.ValueType = ...,
-        content: builtins.bytes = ...,
+        namespace: _builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        type: Global___ConfigType.ValueType = ...,
+        content: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["content", b"content", "key", b"key", "namespace", b"namespace", "type", b"type"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["content", b"content", "key", b"key", "namespace", b"namespace", "type", b"type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigValidateRequest = ConfigValidateRequest
+Global___ConfigValidateRequest: _TypeAlias = ConfigValidateRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigValidateResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigValidateResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    PROBLEMS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def problems(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigProblem]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    PROBLEMS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def problems(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigProblem]:
         """At most 100 problems. The content is valid if all of them are warnings."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        problems: collections.abc.Iterable[global___ConfigProblem] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        problems: _abc.Iterable[Global___ConfigProblem] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "problems", b"problems"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "problems", b"problems"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigValidateResponse = ConfigValidateResponse
+Global___ConfigValidateResponse: _TypeAlias = ConfigValidateResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigProblem(google.protobuf.message.Message):
+@_typing.final
+class ConfigProblem(_message.Message):
     """An error or a warning about the content of a draft."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MESSAGE_FIELD_NUMBER: builtins.int
-    LINE_FIELD_NUMBER: builtins.int
-    COLUMN_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    WARNING_FIELD_NUMBER: builtins.int
-    message: builtins.str
-    line: builtins.int
+    MESSAGE_FIELD_NUMBER: _builtins.int
+    LINE_FIELD_NUMBER: _builtins.int
+    COLUMN_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    WARNING_FIELD_NUMBER: _builtins.int
+    message: _builtins.str
+    line: _builtins.int
     """Line and column, counted from 1; 0 if the problem has no position. For a missing value, the position is that of its
     nearest parent.
     """
-    column: builtins.int
-    path: builtins.str
+    column: _builtins.int
+    path: _builtins.str
     """The location in the document, if known: a JSON pointer for a schema violation, and a path such as
     routes[2].timeout for the rule of a group.
     """
-    warning: builtins.bool
+    warning: _builtins.bool
     """True if the problem does not prevent publication."""
     def __init__(
         self,
         *,
-        message: builtins.str = ...,
-        line: builtins.int = ...,
-        column: builtins.int = ...,
-        path: builtins.str = ...,
-        warning: builtins.bool = ...,
+        message: _builtins.str = ...,
+        line: _builtins.int = ...,
+        column: _builtins.int = ...,
+        path: _builtins.str = ...,
+        warning: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["column", b"column", "line", b"line", "message", b"message", "path", b"path", "warning", b"warning"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["column", b"column", "line", b"line", "message", b"message", "path", b"path", "warning", b"warning"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigProblem = ConfigProblem
+Global___ConfigProblem: _TypeAlias = ConfigProblem  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSearchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSearchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    PATTERN_FIELD_NUMBER: builtins.int
-    REGEX_FIELD_NUMBER: builtins.int
-    IGNORE_CASE_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    READABLE_ONLY_FIELD_NUMBER: builtins.int
-    AFTER_LINE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    PATTERN_FIELD_NUMBER: _builtins.int
+    REGEX_FIELD_NUMBER: _builtins.int
+    IGNORE_CASE_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
+    AFTER_LINE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    group: builtins.str
+    group: _builtins.str
     """Only this group; empty means all."""
-    pattern: builtins.str
+    pattern: _builtins.str
     """The search pattern, 1 to 1024 characters: a literal string, or an RE2 expression if `regex` is set."""
-    regex: builtins.bool
-    ignore_case: builtins.bool
+    regex: _builtins.bool
+    ignore_case: _builtins.bool
     """Matches case-insensitively."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of matching lines, 1 to 1000; 0 means 1000."""
-    @property
-    def after(self) -> global___ConfigKey:
-        """Only entries after this one."""
-    readable_only: builtins.bool
+    readable_only: _builtins.bool
     """Leaves out the entries that the caller may not read, instead of denying the request."""
-    after_line: builtins.int
+    after_line: _builtins.int
     """Also searches the entry `after`, starting after this line. Pass `last_line` of the previous page; 0 skips that
     entry.
     """
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def after(self) -> Global___ConfigKey:
+        """Only entries after this one."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        group: builtins.str = ...,
-        pattern: builtins.str = ...,
-        regex: builtins.bool = ...,
-        ignore_case: builtins.bool = ...,
-        limit: builtins.int = ...,
-        after: global___ConfigKey | None = ...,
-        readable_only: builtins.bool = ...,
-        after_line: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        group: _builtins.str = ...,
+        pattern: _builtins.str = ...,
+        regex: _builtins.bool = ...,
+        ignore_case: _builtins.bool = ...,
+        limit: _builtins.int = ...,
+        after: Global___ConfigKey | None = ...,
+        readable_only: _builtins.bool = ...,
+        after_line: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_after", b"_after", "after", b"after", "after_line", b"after_line", "group", b"group", "ignore_case", b"ignore_case", "limit", b"limit", "namespace", b"namespace", "pattern", b"pattern", "read", b"read", "readable_only", b"readable_only", "regex", b"regex"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_after", b"_after"]) -> typing_extensions.Literal["after"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "after_line", b"after_line", "group", b"group", "ignore_case", b"ignore_case", "limit", b"limit", "namespace", b"namespace", "pattern", b"pattern", "read", b"read", "readable_only", b"readable_only", "regex", b"regex"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
+    _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__after) -> _WhichOneofReturnType__after | None: ...
 
-global___ConfigSearchRequest = ConfigSearchRequest
+Global___ConfigSearchRequest: _TypeAlias = ConfigSearchRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSearchResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSearchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    MATCHES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    LAST_FIELD_NUMBER: builtins.int
-    LAST_LINE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def matches(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigMatch]: ...
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    MATCHES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    LAST_FIELD_NUMBER: _builtins.int
+    LAST_LINE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if the search stopped early, at the limit, after 2 s or after 64 MiB of content. Repeat the request with
     `after` set to `last`.
     """
-    @property
-    def last(self) -> global___ConfigKey:
-        """The last entry that was searched."""
-    last_line: builtins.int
+    last_line: _builtins.int
     """The last searched line of that entry, if it has more matches than fit within the limit; otherwise 0."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def matches(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigMatch]: ...
+    @_builtins.property
+    def last(self) -> Global___ConfigKey:
+        """The last entry that was searched."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        matches: collections.abc.Iterable[global___ConfigMatch] | None = ...,
-        more: builtins.bool = ...,
-        last: global___ConfigKey | None = ...,
-        last_line: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        matches: _abc.Iterable[Global___ConfigMatch] | None = ...,
+        more: _builtins.bool = ...,
+        last: Global___ConfigKey | None = ...,
+        last_line: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_last", b"_last", "header", b"header", "last", b"last"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_last", b"_last", "header", b"header", "last", b"last", "last_line", b"last_line", "matches", b"matches", "more", b"more"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_last", b"_last"]) -> typing_extensions.Literal["last"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_last", b"_last", "header", b"header", "last", b"last"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_last", b"_last", "header", b"header", "last", b"last", "last_line", b"last_line", "matches", b"matches", "more", b"more"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__last: _TypeAlias = _typing.Literal["last"]  # noqa: Y015
+    _WhichOneofArgType__last: _TypeAlias = _typing.Literal["_last", b"_last"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__last) -> _WhichOneofReturnType__last | None: ...
 
-global___ConfigSearchResponse = ConfigSearchResponse
+Global___ConfigSearchResponse: _TypeAlias = ConfigSearchResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigMatch(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigMatch(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    LINE_FIELD_NUMBER: builtins.int
-    TEXT_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
-    line: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    LINE_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    line: _builtins.int
     """Line, counted from 1."""
-    text: builtins.str
+    text: _builtins.str
     """The matching line, truncated to 256 characters."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        line: builtins.int = ...,
-        text: builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        line: _builtins.int = ...,
+        text: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "line", b"line", "text", b"text", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "line", b"line", "text", b"text", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigMatch = ConfigMatch
+Global___ConfigMatch: _TypeAlias = ConfigMatch  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDeleteRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDeleteRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    DELETIONS_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    DELETIONS_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    author: _builtins.str
+    comment: _builtins.str
+    keep_protection: _builtins.bool
+    """As in ConfigPublishRequest."""
+    override_reason: _builtins.str
+    """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def deletions(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDeletion]:
+
+    @_builtins.property
+    def deletions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDeletion]:
         """1 to 64 distinct entries."""
-    author: builtins.str
-    comment: builtins.str
-    keep_protection: builtins.bool
-    """As in ConfigPublishRequest."""
-    override_reason: builtins.str
-    """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        deletions: collections.abc.Iterable[global___ConfigDeletion] | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        deletions: _abc.Iterable[Global___ConfigDeletion] | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "author", b"author", "comment", b"comment", "deletions", b"deletions", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "author", b"author", "comment", b"comment", "deletions", b"deletions", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigDeleteRequest = ConfigDeleteRequest
+Global___ConfigDeleteRequest: _TypeAlias = ConfigDeleteRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDeletion(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDeletion(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    expected_version: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    expected_version: _builtins.int
     """The number that the newest version must have. If absent, any version is accepted."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        expected_version: builtins.int | None = ...,
+        key: Global___ConfigKey | None = ...,
+        expected_version: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
 
-global___ConfigDeletion = ConfigDeletion
+Global___ConfigDeletion: _TypeAlias = ConfigDeletion  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDeleteResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDeleteResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    OUTCOMES_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigOutcome]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    OUTCOMES_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def outcomes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigOutcome]:
         """In the order of the request; `version` is that of the deletion."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Warnings about the protection that the deletion removes."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        outcomes: collections.abc.Iterable[global___ConfigOutcome] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        outcomes: _abc.Iterable[Global___ConfigOutcome] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigDeleteResponse = ConfigDeleteResponse
+Global___ConfigDeleteResponse: _TypeAlias = ConfigDeleteResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSource(google.protobuf.message.Message):
+@_typing.final
+class ConfigSource(_message.Message):
     """The state that a namespace should have, or one part of it. The server concatenates the lists of all parts."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    DRAFTS_FIELD_NUMBER: builtins.int
-    WITHHELD_FIELD_NUMBER: builtins.int
-    SCHEMAS_FIELD_NUMBER: builtins.int
-    SCOPE_FIELD_NUMBER: builtins.int
-    SELECTED_GROUPS_FIELD_NUMBER: builtins.int
-    SELECTED_ENTRIES_FIELD_NUMBER: builtins.int
-    NAMED_SECRETS_FIELD_NUMBER: builtins.int
-    DRAFTS_ONLY_FIELD_NUMBER: builtins.int
-    @property
-    def drafts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
-        """The entries. Their `keep` fields mark the metadata that the source does not state. `expected_version` is ignored."""
-    @property
-    def withheld(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
-        """Entries whose content the source cannot provide, such as secrets. They are neither written nor deleted. Only `key`
-        and `secret` count.
-        """
-    @property
-    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchema]: ...
-    @property
-    def scope(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The groups to compare. If empty, they are those of the source, or with `prune` all groups."""
-    @property
-    def selected_groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Limits the plan to these groups and entries, and to the named secrets. If both are empty, it covers everything."""
-    @property
-    def selected_entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKey]: ...
-    @property
-    def named_secrets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKey]:
-        """The secrets that the plan may replace or delete. A draft that is named here is published as a secret."""
-    drafts_only: builtins.bool
+    DRAFTS_FIELD_NUMBER: _builtins.int
+    WITHHELD_FIELD_NUMBER: _builtins.int
+    SCHEMAS_FIELD_NUMBER: _builtins.int
+    SCOPE_FIELD_NUMBER: _builtins.int
+    SELECTED_GROUPS_FIELD_NUMBER: _builtins.int
+    SELECTED_ENTRIES_FIELD_NUMBER: _builtins.int
+    NAMED_SECRETS_FIELD_NUMBER: _builtins.int
+    DRAFTS_ONLY_FIELD_NUMBER: _builtins.int
+    drafts_only: _builtins.bool
     """Compares only the entries of `drafts`, as Publish does: a secret is replaced although it is not named, and the plan
     also lists the unchanged entries and the diffs of new ones. It cannot be combined with `prune`.
     """
+    @_builtins.property
+    def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
+        """The entries. Their `keep` fields mark the metadata that the source does not state. `expected_version` is ignored."""
+
+    @_builtins.property
+    def withheld(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
+        """Entries whose content the source cannot provide, such as secrets. They are neither written nor deleted. Only `key`
+        and `secret` count.
+        """
+
+    @_builtins.property
+    def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchema]: ...
+    @_builtins.property
+    def scope(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The groups to compare. If empty, they are those of the source, or with `prune` all groups."""
+
+    @_builtins.property
+    def selected_groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Limits the plan to these groups and entries, and to the named secrets. If both are empty, it covers everything."""
+
+    @_builtins.property
+    def selected_entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigKey]: ...
+    @_builtins.property
+    def named_secrets(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigKey]:
+        """The secrets that the plan may replace or delete. A draft that is named here is published as a secret."""
+
     def __init__(
         self,
         *,
-        drafts: collections.abc.Iterable[global___ConfigDraft] | None = ...,
-        withheld: collections.abc.Iterable[global___ConfigDraft] | None = ...,
-        schemas: collections.abc.Iterable[global___ConfigSchema] | None = ...,
-        scope: collections.abc.Iterable[builtins.str] | None = ...,
-        selected_groups: collections.abc.Iterable[builtins.str] | None = ...,
-        selected_entries: collections.abc.Iterable[global___ConfigKey] | None = ...,
-        named_secrets: collections.abc.Iterable[global___ConfigKey] | None = ...,
-        drafts_only: builtins.bool = ...,
+        drafts: _abc.Iterable[Global___ConfigDraft] | None = ...,
+        withheld: _abc.Iterable[Global___ConfigDraft] | None = ...,
+        schemas: _abc.Iterable[Global___ConfigSchema] | None = ...,
+        scope: _abc.Iterable[_builtins.str] | None = ...,
+        selected_groups: _abc.Iterable[_builtins.str] | None = ...,
+        selected_entries: _abc.Iterable[Global___ConfigKey] | None = ...,
+        named_secrets: _abc.Iterable[Global___ConfigKey] | None = ...,
+        drafts_only: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["drafts", b"drafts", "drafts_only", b"drafts_only", "named_secrets", b"named_secrets", "schemas", b"schemas", "scope", b"scope", "selected_entries", b"selected_entries", "selected_groups", b"selected_groups", "withheld", b"withheld"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "drafts_only", b"drafts_only", "named_secrets", b"named_secrets", "schemas", b"schemas", "scope", b"scope", "selected_entries", b"selected_entries", "selected_groups", b"selected_groups", "withheld", b"withheld"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSource = ConfigSource
+Global___ConfigSource: _TypeAlias = ConfigSource  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPlanRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPlanRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _Mode:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _ModeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ConfigPlanRequest._Mode.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _ModeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ConfigPlanRequest._Mode.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         MODE_UNSPECIFIED: ConfigPlanRequest._Mode.ValueType  # 0
         """A validated plan."""
         MODE_DRY_RUN: ConfigPlanRequest._Mode.ValueType  # 1
@@ -1527,139 +1694,151 @@ class ConfigPlanRequest(google.protobuf.message.Message):
     MODE_COMPARE: ConfigPlanRequest.Mode.ValueType  # 2
     """Only the differences: no validation and no steps. A named secret needs the action REVEAL."""
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    UPLOAD_ID_FIELD_NUMBER: builtins.int
-    PARTS_FIELD_NUMBER: builtins.int
-    SOURCE_FIELD_NUMBER: builtins.int
-    PART_FIELD_NUMBER: builtins.int
-    OFFSET_FIELD_NUMBER: builtins.int
-    PLAN_ID_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    PRUNE_FIELD_NUMBER: builtins.int
-    FORCE_FIELD_NUMBER: builtins.int
-    REQUEST_FIELD_NUMBER: builtins.int
-    OVERRIDE_FIELD_NUMBER: builtins.int
-    ALLOW_UNRESOLVED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    UPLOAD_ID_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    PART_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    PLAN_ID_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    PRUNE_FIELD_NUMBER: _builtins.int
+    FORCE_FIELD_NUMBER: _builtins.int
+    REQUEST_FIELD_NUMBER: _builtins.int
+    OVERRIDE_FIELD_NUMBER: _builtins.int
+    ALLOW_UNRESOLVED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    upload_id: builtins.str
+    upload_id: _builtins.str
     """A new random string for each plan, 16 to 64 characters. All calls of one plan have the same id and options. A member
     keeps the parts and the result until it has sent the last page, or for a minute after the latest call.
     """
-    parts: builtins.int
+    parts: _builtins.int
     """The number of parts of the source, 1 to 1000; 0 means 1."""
-    @property
-    def source(self) -> global___ConfigSource:
-        """One part of the source, and its index from 0. Send the first part, and then the one that `missing_part` asks for."""
-    part: builtins.int
-    offset: builtins.int
+    part: _builtins.int
+    offset: _builtins.int
     """The number of items that earlier pages have returned, and their plan id. The call fails with
     ABORTED/VERSION_CONFLICT if this member's plan has another id.
     """
-    plan_id: builtins.str
-    mode: global___ConfigPlanRequest.Mode.ValueType
-    prune: builtins.bool
+    plan_id: _builtins.str
+    mode: Global___ConfigPlanRequest.Mode.ValueType
+    prune: _builtins.bool
     """Also deletes the entries and schemas that the source lacks."""
-    force: builtins.bool
+    force: _builtins.bool
     """Warns about broken references instead of failing."""
-    request: builtins.bool
+    request: _builtins.bool
     """Plans every step for a change request, even where no rule requires one."""
-    override: builtins.bool
+    override: _builtins.bool
     """Plans every step for an emergency override, so that none needs approval."""
-    allow_unresolved: builtins.bool
+    allow_unresolved: _builtins.bool
     """As in ConfigApplyRequest."""
+    @_builtins.property
+    def source(self) -> Global___ConfigSource:
+        """One part of the source, and its index from 0. Send the first part, and then the one that `missing_part` asks for."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        upload_id: builtins.str = ...,
-        parts: builtins.int = ...,
-        source: global___ConfigSource | None = ...,
-        part: builtins.int = ...,
-        offset: builtins.int = ...,
-        plan_id: builtins.str = ...,
-        mode: global___ConfigPlanRequest.Mode.ValueType = ...,
-        prune: builtins.bool = ...,
-        force: builtins.bool = ...,
-        request: builtins.bool = ...,
-        override: builtins.bool = ...,
-        allow_unresolved: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        upload_id: _builtins.str = ...,
+        parts: _builtins.int = ...,
+        source: Global___ConfigSource | None = ...,
+        part: _builtins.int = ...,
+        offset: _builtins.int = ...,
+        plan_id: _builtins.str = ...,
+        mode: Global___ConfigPlanRequest.Mode.ValueType = ...,
+        prune: _builtins.bool = ...,
+        force: _builtins.bool = ...,
+        request: _builtins.bool = ...,
+        override: _builtins.bool = ...,
+        allow_unresolved: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_source", b"_source", "source", b"source"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_source", b"_source", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_source", b"_source"]) -> typing_extensions.Literal["source"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "source", b"source"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__source: _TypeAlias = _typing.Literal["source"]  # noqa: Y015
+    _WhichOneofArgType__source: _TypeAlias = _typing.Literal["_source", b"_source"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__source) -> _WhichOneofReturnType__source | None: ...
 
-global___ConfigPlanRequest = ConfigPlanRequest
+Global___ConfigPlanRequest: _TypeAlias = ConfigPlanRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPlanResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPlanResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    MISSING_PART_FIELD_NUMBER: builtins.int
-    PENDING_FIELD_NUMBER: builtins.int
-    PLAN_ID_FIELD_NUMBER: builtins.int
-    ITEMS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    STEPS_FIELD_NUMBER: builtins.int
-    UNCHANGED_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    SEPARATE_REQUESTS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    missing_part: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    MISSING_PART_FIELD_NUMBER: _builtins.int
+    PENDING_FIELD_NUMBER: _builtins.int
+    PLAN_ID_FIELD_NUMBER: _builtins.int
+    ITEMS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
+    UNCHANGED_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    SEPARATE_REQUESTS_FIELD_NUMBER: _builtins.int
+    missing_part: _builtins.int
     """The member lacks this part of the source. No other field is set."""
-    pending: builtins.bool
+    pending: _builtins.bool
     """The member is still planning. No other field is set."""
-    plan_id: builtins.str
+    plan_id: _builtins.str
     """Identifies the changes and the versions that they replace. It does not depend on the content of secrets."""
-    @property
-    def items(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigPlanItem]:
-        """The changed entries, the changed schemas, and then the ignored ones, each sorted by name."""
-    more: builtins.bool
+    more: _builtins.bool
     """True if more items follow. Repeat the request with `offset` and `plan_id`."""
-    @property
-    def steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigPlanStep]:
-        """The remaining fields are set on the last page. Each step is one call of Apply, or one change request."""
-    unchanged: builtins.int
+    unchanged: _builtins.int
     """The number of selected entries that are the same in the source and the namespace."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """At most 100."""
-    separate_requests: builtins.bool
+    separate_requests: _builtins.bool
     """The feature level is below 13, so submit the schemas, drafts and deletions of a step as separate change requests."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def items(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigPlanItem]:
+        """The changed entries, the changed schemas, and then the ignored ones, each sorted by name."""
+
+    @_builtins.property
+    def steps(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigPlanStep]:
+        """The remaining fields are set on the last page. Each step is one call of Apply, or one change request."""
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 100."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        missing_part: builtins.int | None = ...,
-        pending: builtins.bool = ...,
-        plan_id: builtins.str = ...,
-        items: collections.abc.Iterable[global___ConfigPlanItem] | None = ...,
-        more: builtins.bool = ...,
-        steps: collections.abc.Iterable[global___ConfigPlanStep] | None = ...,
-        unchanged: builtins.int = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
-        separate_requests: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        missing_part: _builtins.int | None = ...,
+        pending: _builtins.bool = ...,
+        plan_id: _builtins.str = ...,
+        items: _abc.Iterable[Global___ConfigPlanItem] | None = ...,
+        more: _builtins.bool = ...,
+        steps: _abc.Iterable[Global___ConfigPlanStep] | None = ...,
+        unchanged: _builtins.int = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+        separate_requests: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "missing_part", b"missing_part"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "separate_requests", b"separate_requests", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_missing_part", b"_missing_part"]) -> typing_extensions.Literal["missing_part"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part", "header", b"header", "missing_part", b"missing_part"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "separate_requests", b"separate_requests", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__missing_part: _TypeAlias = _typing.Literal["missing_part"]  # noqa: Y015
+    _WhichOneofArgType__missing_part: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__missing_part) -> _WhichOneofReturnType__missing_part | None: ...
 
-global___ConfigPlanResponse = ConfigPlanResponse
+Global___ConfigPlanResponse: _TypeAlias = ConfigPlanResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPlanItem(google.protobuf.message.Message):
+@_typing.final
+class ConfigPlanItem(_message.Message):
     """An entry or a schema that differs, or may differ, between a source and a namespace."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _Action:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _ActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ConfigPlanItem._Action.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _ActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ConfigPlanItem._Action.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         ACTION_UNSPECIFIED: ConfigPlanItem._Action.ValueType  # 0
         """Not set."""
         ACTION_CREATE: ConfigPlanItem._Action.ValueType  # 1
@@ -1683,1319 +1862,1483 @@ class ConfigPlanItem(google.protobuf.message.Message):
     ACTION_UNCHANGED: ConfigPlanItem.Action.ValueType  # 5
     """Only with `drafts_only`: the entry is the same on both sides."""
 
-    KEY_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    ACTION_FIELD_NUMBER: builtins.int
-    EXPECTED_FIELD_NUMBER: builtins.int
-    DRAFT_FIELD_NUMBER: builtins.int
-    DIFF_FIELD_NUMBER: builtins.int
-    DETAILS_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    DIFFERS_FIELD_NUMBER: builtins.int
-    STEP_FIELD_NUMBER: builtins.int
-    DETACH_STEP_FIELD_NUMBER: builtins.int
-    NEXT_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey:
-        """The name is empty for the schema of a group."""
-    schema: builtins.bool
+    KEY_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    ACTION_FIELD_NUMBER: _builtins.int
+    EXPECTED_FIELD_NUMBER: _builtins.int
+    DRAFT_FIELD_NUMBER: _builtins.int
+    DIFF_FIELD_NUMBER: _builtins.int
+    DETAILS_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    DIFFERS_FIELD_NUMBER: _builtins.int
+    STEP_FIELD_NUMBER: _builtins.int
+    DETACH_STEP_FIELD_NUMBER: _builtins.int
+    NEXT_VERSION_FIELD_NUMBER: _builtins.int
+    schema: _builtins.bool
     """True if the item is the schema of `key`, and not the entry."""
-    action: global___ConfigPlanItem.Action.ValueType
-    expected: builtins.int
+    action: Global___ConfigPlanItem.Action.ValueType
+    expected: _builtins.int
     """The version of the entry, or the revision of the schema, that the plan has seen; 0 if there was none."""
-    @property
-    def draft(self) -> global___ConfigDraft:
-        """For an entry that is not ignored: its complete metadata. Add the source's content to get the draft for Apply."""
-    diff: builtins.str
+    diff: _builtins.str
     """The unified diff of an updated entry, or the changed lines of a schema. Empty for a secret."""
-    @property
-    def details(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The other changes, such as those of the type or the labels."""
-    reason: builtins.str
+    reason: _builtins.str
     """Why the item is ignored."""
-    differs: builtins.bool
+    differs: _builtins.bool
     """For an ignored item: true if it is known to differ, because only one side has it or keeps it secret."""
-    step: builtins.int
+    step: _builtins.int
     """The index of the step that makes the change."""
-    detach_step: builtins.int
+    detach_step: _builtins.int
     """For an updated schema: the index of an earlier step that deletes it, because no order of steps satisfies both schemas."""
-    next_version: builtins.int
+    next_version: _builtins.int
     """In a validated plan: the number that the entry's new version would get."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey:
+        """The name is empty for the schema of a group."""
+
+    @_builtins.property
+    def draft(self) -> Global___ConfigDraft:
+        """For an entry that is not ignored: its complete metadata. Add the source's content to get the draft for Apply."""
+
+    @_builtins.property
+    def details(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The other changes, such as those of the type or the labels."""
+
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        schema: builtins.bool = ...,
-        action: global___ConfigPlanItem.Action.ValueType = ...,
-        expected: builtins.int = ...,
-        draft: global___ConfigDraft | None = ...,
-        diff: builtins.str = ...,
-        details: collections.abc.Iterable[builtins.str] | None = ...,
-        reason: builtins.str = ...,
-        differs: builtins.bool = ...,
-        step: builtins.int = ...,
-        detach_step: builtins.int | None = ...,
-        next_version: builtins.int = ...,
+        key: Global___ConfigKey | None = ...,
+        schema: _builtins.bool = ...,
+        action: Global___ConfigPlanItem.Action.ValueType = ...,
+        expected: _builtins.int = ...,
+        draft: Global___ConfigDraft | None = ...,
+        diff: _builtins.str = ...,
+        details: _abc.Iterable[_builtins.str] | None = ...,
+        reason: _builtins.str = ...,
+        differs: _builtins.bool = ...,
+        step: _builtins.int = ...,
+        detach_step: _builtins.int | None = ...,
+        next_version: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_detach_step", b"_detach_step", "detach_step", b"detach_step", "draft", b"draft", "key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_detach_step", b"_detach_step", "action", b"action", "detach_step", b"detach_step", "details", b"details", "diff", b"diff", "differs", b"differs", "draft", b"draft", "expected", b"expected", "key", b"key", "next_version", b"next_version", "reason", b"reason", "schema", b"schema", "step", b"step"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_detach_step", b"_detach_step"]) -> typing_extensions.Literal["detach_step"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_detach_step", b"_detach_step", "detach_step", b"detach_step", "draft", b"draft", "key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_detach_step", b"_detach_step", "action", b"action", "detach_step", b"detach_step", "details", b"details", "diff", b"diff", "differs", b"differs", "draft", b"draft", "expected", b"expected", "key", b"key", "next_version", b"next_version", "reason", b"reason", "schema", b"schema", "step", b"step"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__detach_step: _TypeAlias = _typing.Literal["detach_step"]  # noqa: Y015
+    _WhichOneofArgType__detach_step: _TypeAlias = _typing.Literal["_detach_step", b"_detach_step"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__detach_step) -> _WhichOneofReturnType__detach_step | None: ...
 
-global___ConfigPlanItem = ConfigPlanItem
+Global___ConfigPlanItem: _TypeAlias = ConfigPlanItem  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPlanStep(google.protobuf.message.Message):
+@_typing.final
+class ConfigPlanStep(_message.Message):
     """One transaction of a plan. Every step leaves a valid state, so a new plan continues an interrupted one."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NEEDS_APPROVAL_FIELD_NUMBER: builtins.int
-    WAITS_FIELD_NUMBER: builtins.int
-    needs_approval: builtins.bool
+    NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
+    WAITS_FIELD_NUMBER: _builtins.int
+    needs_approval: _builtins.bool
     """Submit the step as a change request (store.v1.Review)."""
-    waits: builtins.bool
+    waits: _builtins.bool
     """The step depends on an earlier one that needs approval. Leave it out, and plan again after the approval."""
     def __init__(
         self,
         *,
-        needs_approval: builtins.bool = ...,
-        waits: builtins.bool = ...,
+        needs_approval: _builtins.bool = ...,
+        waits: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["needs_approval", b"needs_approval", "waits", b"waits"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["needs_approval", b"needs_approval", "waits", b"waits"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigPlanStep = ConfigPlanStep
+Global___ConfigPlanStep: _TypeAlias = ConfigPlanStep  # noqa: Y015
 
-@typing_extensions.final
-class ConfigApplyRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigApplyRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    DRAFTS_FIELD_NUMBER: builtins.int
-    DELETIONS_FIELD_NUMBER: builtins.int
-    SCHEMAS_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    FORCE_FIELD_NUMBER: builtins.int
-    ALLOW_UNRESOLVED_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    DRAFTS_FIELD_NUMBER: _builtins.int
+    DELETIONS_FIELD_NUMBER: _builtins.int
+    SCHEMAS_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    FORCE_FIELD_NUMBER: _builtins.int
+    ALLOW_UNRESOLVED_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def drafts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDraft]:
-        """The three lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema."""
-    @property
-    def deletions(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigDeletion]: ...
-    @property
-    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchemaChange]: ...
-    author: builtins.str
-    comment: builtins.str
-    force: builtins.bool
+    author: _builtins.str
+    comment: _builtins.str
+    force: _builtins.bool
     """Warns about broken references instead of failing."""
-    allow_unresolved: builtins.bool
+    allow_unresolved: _builtins.bool
     """Only warns about the broken references of new entries. An import needs this, because an export can hold such entries."""
-    keep_protection: builtins.bool
+    keep_protection: _builtins.bool
     """As in ConfigPublishRequest."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
+        """The three lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema."""
+
+    @_builtins.property
+    def deletions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDeletion]: ...
+    @_builtins.property
+    def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchemaChange]: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        drafts: collections.abc.Iterable[global___ConfigDraft] | None = ...,
-        deletions: collections.abc.Iterable[global___ConfigDeletion] | None = ...,
-        schemas: collections.abc.Iterable[global___ConfigSchemaChange] | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        force: builtins.bool = ...,
-        allow_unresolved: builtins.bool = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        drafts: _abc.Iterable[Global___ConfigDraft] | None = ...,
+        deletions: _abc.Iterable[Global___ConfigDeletion] | None = ...,
+        schemas: _abc.Iterable[Global___ConfigSchemaChange] | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        force: _builtins.bool = ...,
+        allow_unresolved: _builtins.bool = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigApplyRequest = ConfigApplyRequest
+Global___ConfigApplyRequest: _TypeAlias = ConfigApplyRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSchemaChange(google.protobuf.message.Message):
+@_typing.final
+class ConfigSchemaChange(_message.Message):
     """Attaches, replaces or detaches a schema."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    EXPECTED_REVISION_FIELD_NUMBER: builtins.int
-    group: builtins.str
-    name: builtins.str
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    EXPECTED_REVISION_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
+    name: _builtins.str
     """Empty: the schema of the group."""
-    schema: builtins.bytes
+    schema: _builtins.bytes
     """Empty detaches the schema."""
-    expected_revision: builtins.int
+    expected_revision: _builtins.int
     """As in ConfigSetSchemaRequest."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        schema: builtins.bytes = ...,
-        expected_revision: builtins.int | None = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        schema: _builtins.bytes = ...,
+        expected_revision: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision", "group", b"group", "name", b"name", "schema", b"schema"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_revision", b"_expected_revision"]) -> typing_extensions.Literal["expected_revision"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "expected_revision", b"expected_revision", "group", b"group", "name", b"name", "schema", b"schema"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_revision: _TypeAlias = _typing.Literal["expected_revision"]  # noqa: Y015
+    _WhichOneofArgType__expected_revision: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_revision) -> _WhichOneofReturnType__expected_revision | None: ...
 
-global___ConfigSchemaChange = ConfigSchemaChange
+Global___ConfigSchemaChange: _TypeAlias = ConfigSchemaChange  # noqa: Y015
 
-@typing_extensions.final
-class ConfigApplyResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigApplyResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    OUTCOMES_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigOutcome]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    OUTCOMES_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def outcomes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigOutcome]:
         """The drafts and then the deletions, in the order of the request."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        outcomes: collections.abc.Iterable[global___ConfigOutcome] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        outcomes: _abc.Iterable[Global___ConfigOutcome] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigApplyResponse = ConfigApplyResponse
+Global___ConfigApplyResponse: _TypeAlias = ConfigApplyResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPurgeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPurgeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def key(self) -> global___ConfigKey: ...
-    dry_run: builtins.bool
+    dry_run: _builtins.bool
     """Only reports what would be removed."""
-    expected_version: builtins.int
+    expected_version: _builtins.int
     """Fails with ABORTED/VERSION_CONFLICT unless this is the entry's last version. If absent, any version is accepted."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        key: global___ConfigKey | None = ...,
-        dry_run: builtins.bool = ...,
-        expected_version: builtins.int | None = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        key: Global___ConfigKey | None = ...,
+        dry_run: _builtins.bool = ...,
+        expected_version: _builtins.int | None = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "dry_run", b"dry_run", "expected_version", b"expected_version", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "dry_run", b"dry_run", "expected_version", b"expected_version", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigPurgeRequest = ConfigPurgeRequest
+Global___ConfigPurgeRequest: _TypeAlias = ConfigPurgeRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigPurgeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigPurgeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VERSIONS_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    RETENTION_FIELD_NUMBER: builtins.int
-    LAST_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    versions: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    VERSIONS_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    RETENTION_FIELD_NUMBER: _builtins.int
+    LAST_VERSION_FIELD_NUMBER: _builtins.int
+    versions: _builtins.int
     """The number of removed versions, including the deletion."""
-    schema: builtins.bool
+    schema: _builtins.bool
     """Whether the entry had a schema of its own."""
-    retention: builtins.bool
+    retention: _builtins.bool
     """Whether the entry had a retention policy of its own."""
-    last_version: builtins.int
+    last_version: _builtins.int
     """Dry run only: the number of the last version."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        versions: builtins.int = ...,
-        schema: builtins.bool = ...,
-        retention: builtins.bool = ...,
-        last_version: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        versions: _builtins.int = ...,
+        schema: _builtins.bool = ...,
+        retention: _builtins.bool = ...,
+        last_version: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "last_version", b"last_version", "retention", b"retention", "schema", b"schema", "versions", b"versions"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "last_version", b"last_version", "retention", b"retention", "schema", b"schema", "versions", b"versions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigPurgeResponse = ConfigPurgeResponse
+Global___ConfigPurgeResponse: _TypeAlias = ConfigPurgeResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigHistoryRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigHistoryRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    BEFORE_VERSION_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    BEFORE_VERSION_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    @property
-    def key(self) -> global___ConfigKey: ...
-    before_version: builtins.int
+    before_version: _builtins.int
     """Only versions below this; 0 means from the newest."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of versions, 1 to 1000; 0 means 100."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        key: global___ConfigKey | None = ...,
-        before_version: builtins.int = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        key: Global___ConfigKey | None = ...,
+        before_version: _builtins.int = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["before_version", b"before_version", "key", b"key", "limit", b"limit", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["before_version", b"before_version", "key", b"key", "limit", b"limit", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigHistoryRequest = ConfigHistoryRequest
+Global___ConfigHistoryRequest: _TypeAlias = ConfigHistoryRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigHistoryResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigHistoryResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VERSIONS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    NEWEST_VERSION_FIELD_NUMBER: builtins.int
-    GRAY_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def versions(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigEntry]:
-        """Newest first, without content."""
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    VERSIONS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    NEWEST_VERSION_FIELD_NUMBER: _builtins.int
+    GRAY_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if older versions follow."""
-    newest_version: builtins.int
+    newest_version: _builtins.int
     """Number of the newest version; 0 if the entry is deleted."""
-    @property
-    def gray(self) -> global___ConfigGray:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def versions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigEntry]:
+        """Newest first, without content."""
+
+    @_builtins.property
+    def gray(self) -> Global___ConfigGray:
         """The active canary release, if there is one."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        versions: collections.abc.Iterable[global___ConfigEntry] | None = ...,
-        more: builtins.bool = ...,
-        newest_version: builtins.int = ...,
-        gray: global___ConfigGray | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        versions: _abc.Iterable[Global___ConfigEntry] | None = ...,
+        more: _builtins.bool = ...,
+        newest_version: _builtins.int = ...,
+        gray: Global___ConfigGray | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_gray", b"_gray", "gray", b"gray", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_gray", b"_gray", "gray", b"gray", "header", b"header", "more", b"more", "newest_version", b"newest_version", "versions", b"versions"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_gray", b"_gray"]) -> typing_extensions.Literal["gray"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_gray", b"_gray", "gray", b"gray", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_gray", b"_gray", "gray", b"gray", "header", b"header", "more", b"more", "newest_version", b"newest_version", "versions", b"versions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__gray: _TypeAlias = _typing.Literal["gray"]  # noqa: Y015
+    _WhichOneofArgType__gray: _TypeAlias = _typing.Literal["_gray", b"_gray"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__gray) -> _WhichOneofReturnType__gray | None: ...
 
-global___ConfigHistoryResponse = ConfigHistoryResponse
+Global___ConfigHistoryResponse: _TypeAlias = ConfigHistoryResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDiffRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDiffRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    FROM_VERSION_FIELD_NUMBER: builtins.int
-    TO_VERSION_FIELD_NUMBER: builtins.int
-    CONTENT_FIELD_NUMBER: builtins.int
-    CONTEXT_FIELD_NUMBER: builtins.int
-    REVEAL_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    FROM_VERSION_FIELD_NUMBER: _builtins.int
+    TO_VERSION_FIELD_NUMBER: _builtins.int
+    CONTENT_FIELD_NUMBER: _builtins.int
+    CONTEXT_FIELD_NUMBER: _builtins.int
+    REVEAL_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    @property
-    def key(self) -> global___ConfigKey: ...
-    from_version: builtins.int
+    from_version: _builtins.int
     """The older version. 0 means the version that was in effect before the newer one, or empty content if that version is
     not retained.
     """
-    to_version: builtins.int
+    to_version: _builtins.int
     """The newer version; 0 means the newest one. Must be 0 if `content` is set."""
-    content: builtins.bytes
+    content: _builtins.bytes
     """Compare with this content instead of a version."""
-    context: builtins.int
+    context: _builtins.int
     """Lines of context around each change, 0 to 1000; absent means 3."""
-    reveal: builtins.bool
+    reveal: _builtins.bool
     """Compares secret versions too, which needs the action REVEAL."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        key: global___ConfigKey | None = ...,
-        from_version: builtins.int = ...,
-        to_version: builtins.int = ...,
-        content: builtins.bytes | None = ...,
-        context: builtins.int | None = ...,
-        reveal: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        key: Global___ConfigKey | None = ...,
+        from_version: _builtins.int = ...,
+        to_version: _builtins.int = ...,
+        content: _builtins.bytes | None = ...,
+        context: _builtins.int | None = ...,
+        reveal: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_content", b"_content", "_context", b"_context", "content", b"content", "context", b"context", "key", b"key", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_content", b"_content", "_context", b"_context", "content", b"content", "context", b"context", "from_version", b"from_version", "key", b"key", "namespace", b"namespace", "read", b"read", "reveal", b"reveal", "to_version", b"to_version"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_content", b"_content"]) -> typing_extensions.Literal["content"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_context", b"_context"]) -> typing_extensions.Literal["context"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_content", b"_content", "_context", b"_context", "content", b"content", "context", b"context", "key", b"key", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_content", b"_content", "_context", b"_context", "content", b"content", "context", b"context", "from_version", b"from_version", "key", b"key", "namespace", b"namespace", "read", b"read", "reveal", b"reveal", "to_version", b"to_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__content: _TypeAlias = _typing.Literal["content"]  # noqa: Y015
+    _WhichOneofArgType__content: _TypeAlias = _typing.Literal["_content", b"_content"]  # noqa: Y015
+    _WhichOneofReturnType__context: _TypeAlias = _typing.Literal["context"]  # noqa: Y015
+    _WhichOneofArgType__context: _TypeAlias = _typing.Literal["_context", b"_context"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__content) -> _WhichOneofReturnType__content | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__context) -> _WhichOneofReturnType__context | None: ...
 
-global___ConfigDiffRequest = ConfigDiffRequest
+Global___ConfigDiffRequest: _TypeAlias = ConfigDiffRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDiffResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDiffResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    UNIFIED_FIELD_NUMBER: builtins.int
-    ADDED_LINES_FIELD_NUMBER: builtins.int
-    REMOVED_LINES_FIELD_NUMBER: builtins.int
-    FROM_VERSION_FIELD_NUMBER: builtins.int
-    TO_VERSION_FIELD_NUMBER: builtins.int
-    MASKED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    unified: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    UNIFIED_FIELD_NUMBER: _builtins.int
+    ADDED_LINES_FIELD_NUMBER: _builtins.int
+    REMOVED_LINES_FIELD_NUMBER: _builtins.int
+    FROM_VERSION_FIELD_NUMBER: _builtins.int
+    TO_VERSION_FIELD_NUMBER: _builtins.int
+    MASKED_FIELD_NUMBER: _builtins.int
+    unified: _builtins.str
     """In unified format; empty if the contents are equal."""
-    added_lines: builtins.int
-    removed_lines: builtins.int
-    from_version: builtins.int
-    to_version: builtins.int
+    added_lines: _builtins.int
+    removed_lines: _builtins.int
+    from_version: _builtins.int
+    to_version: _builtins.int
     """0 if a content was given."""
-    masked: builtins.bool
+    masked: _builtins.bool
     """True if a version is secret and `reveal` was not set. `unified` then only says so."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        unified: builtins.str = ...,
-        added_lines: builtins.int = ...,
-        removed_lines: builtins.int = ...,
-        from_version: builtins.int = ...,
-        to_version: builtins.int = ...,
-        masked: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        unified: _builtins.str = ...,
+        added_lines: _builtins.int = ...,
+        removed_lines: _builtins.int = ...,
+        from_version: _builtins.int = ...,
+        to_version: _builtins.int = ...,
+        masked: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["added_lines", b"added_lines", "from_version", b"from_version", "header", b"header", "masked", b"masked", "removed_lines", b"removed_lines", "to_version", b"to_version", "unified", b"unified"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added_lines", b"added_lines", "from_version", b"from_version", "header", b"header", "masked", b"masked", "removed_lines", b"removed_lines", "to_version", b"to_version", "unified", b"unified"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigDiffResponse = ConfigDiffResponse
+Global___ConfigDiffResponse: _TypeAlias = ConfigDiffResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigRollbackRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigRollbackRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    TO_VERSION_FIELD_NUMBER: builtins.int
-    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    TO_VERSION_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def key(self) -> global___ConfigKey: ...
-    to_version: builtins.int
+    to_version: _builtins.int
     """The version whose content, type, labels and description are published again."""
-    expected_version: builtins.int
+    expected_version: _builtins.int
     """The number that the newest version must have. If absent, any version is accepted."""
-    author: builtins.str
-    comment: builtins.str
-    keep_protection: builtins.bool
+    author: _builtins.str
+    comment: _builtins.str
+    keep_protection: _builtins.bool
     """As in ConfigPublishRequest."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        key: global___ConfigKey | None = ...,
-        to_version: builtins.int = ...,
-        expected_version: builtins.int | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        key: Global___ConfigKey | None = ...,
+        to_version: _builtins.int = ...,
+        expected_version: _builtins.int | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigRollbackRequest = ConfigRollbackRequest
+Global___ConfigRollbackRequest: _TypeAlias = ConfigRollbackRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigRetention(google.protobuf.message.Message):
+@_typing.final
+class ConfigRetention(_message.Message):
     """The retention policy for versions. The newest version and the canary version of an existing entry are always retained."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MAX_VERSIONS_FIELD_NUMBER: builtins.int
-    MAX_AGE_MS_FIELD_NUMBER: builtins.int
-    max_versions: builtins.int
+    MAX_VERSIONS_FIELD_NUMBER: _builtins.int
+    MAX_AGE_MS_FIELD_NUMBER: _builtins.int
+    max_versions: _builtins.int
     """Maximum number of versions per entry, 1 to 10000; 0 means 100."""
-    max_age_ms: builtins.int
+    max_age_ms: _builtins.int
     """Versions that were superseded, and entries that were deleted, longer ago than this are removed; 0 means never."""
     def __init__(
         self,
         *,
-        max_versions: builtins.int = ...,
-        max_age_ms: builtins.int = ...,
+        max_versions: _builtins.int = ...,
+        max_age_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["max_age_ms", b"max_age_ms", "max_versions", b"max_versions"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["max_age_ms", b"max_age_ms", "max_versions", b"max_versions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigRetention = ConfigRetention
+Global___ConfigRetention: _TypeAlias = ConfigRetention  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSetRetentionRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSetRetentionRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    RETENTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    RETENTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    group: builtins.str
+    group: _builtins.str
     """Group."""
-    name: builtins.str
+    name: _builtins.str
     """Entry name; empty means all entries of the group that have no policy of their own."""
-    @property
-    def retention(self) -> global___ConfigRetention:
-        """If absent, removes the policy, so that the group's policy or the default applies."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def retention(self) -> Global___ConfigRetention:
+        """If absent, removes the policy, so that the group's policy or the default applies."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        retention: global___ConfigRetention | None = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        retention: Global___ConfigRetention | None = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "_retention", b"_retention", "operation", b"operation", "retention", b"retention"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "_retention", b"_retention", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "retention", b"retention"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_retention", b"_retention"]) -> typing_extensions.Literal["retention"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_retention", b"_retention", "operation", b"operation", "retention", b"retention"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_retention", b"_retention", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "retention", b"retention"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType__retention: _TypeAlias = _typing.Literal["retention"]  # noqa: Y015
+    _WhichOneofArgType__retention: _TypeAlias = _typing.Literal["_retention", b"_retention"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__retention) -> _WhichOneofReturnType__retention | None: ...
 
-global___ConfigSetRetentionRequest = ConfigSetRetentionRequest
+Global___ConfigSetRetentionRequest: _TypeAlias = ConfigSetRetentionRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSetRetentionResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSetRetentionResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSetRetentionResponse = ConfigSetRetentionResponse
+Global___ConfigSetRetentionResponse: _TypeAlias = ConfigSetRetentionResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSchema(google.protobuf.message.Message):
+@_typing.final
+class ConfigSchema(_message.Message):
     """A schema that is attached to an entry or a group."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    SET_AT_MS_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    group: builtins.str
-    name: builtins.str
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    SET_AT_MS_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
+    name: _builtins.str
     """Empty: all entries of the group."""
-    schema: builtins.bytes
+    schema: _builtins.bytes
     """JSON Schema, draft 2020-12 unless its $schema names draft 2019-09, 7, 6 or 4. At most 256 KiB, no references to
     other documents. Applies to json, yaml, toml, ini, and to properties and dotenv as one flat object of strings.
     """
-    author: builtins.str
-    comment: builtins.str
-    set_at_ms: builtins.int
-    revision: builtins.int
+    author: _builtins.str
+    comment: _builtins.str
+    set_at_ms: _builtins.int
+    revision: _builtins.int
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        schema: builtins.bytes = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        set_at_ms: builtins.int = ...,
-        revision: builtins.int = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        schema: _builtins.bytes = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        set_at_ms: _builtins.int = ...,
+        revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "comment", b"comment", "group", b"group", "name", b"name", "revision", b"revision", "schema", b"schema", "set_at_ms", b"set_at_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "comment", b"comment", "group", b"group", "name", b"name", "revision", b"revision", "schema", b"schema", "set_at_ms", b"set_at_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSchema = ConfigSchema
+Global___ConfigSchema: _TypeAlias = ConfigSchema  # noqa: Y015
 
-@typing_extensions.final
-class ConfigViolation(google.protobuf.message.Message):
+@_typing.final
+class ConfigViolation(_message.Message):
     """A schema violation in an entry's content."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
-    path: builtins.str
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    path: _builtins.str
     """Location in the content, as a JSON pointer; empty means the whole document."""
-    reason: builtins.str
+    reason: _builtins.str
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        path: builtins.str = ...,
-        reason: builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        path: _builtins.str = ...,
+        reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "path", b"path", "reason", b"reason", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "path", b"path", "reason", b"reason", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigViolation = ConfigViolation
+Global___ConfigViolation: _TypeAlias = ConfigViolation  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSetSchemaRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSetSchemaRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    FORCE_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    EXPECTED_REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    FORCE_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    EXPECTED_REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    group: builtins.str
-    name: builtins.str
+    group: _builtins.str
+    name: _builtins.str
     """Empty: all entries of the group."""
-    schema: builtins.bytes
-    author: builtins.str
-    comment: builtins.str
-    force: builtins.bool
+    schema: _builtins.bytes
+    author: _builtins.str
+    comment: _builtins.str
+    force: _builtins.bool
     """Attaches the schema even if existing content violates it."""
-    dry_run: builtins.bool
+    dry_run: _builtins.bool
     """Only reports the violations in existing content, without attaching the schema."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
-    expected_revision: builtins.int
+    expected_revision: _builtins.int
     """Compare-and-swap: the revision that the attached schema must have, or 0 if there must be none. A mismatch fails
     with ABORTED/VERSION_CONFLICT. If absent, any schema is replaced.
     """
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        schema: builtins.bytes = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        force: builtins.bool = ...,
-        dry_run: builtins.bool = ...,
-        override_reason: builtins.str = ...,
-        expected_revision: builtins.int | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        schema: _builtins.bytes = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        force: _builtins.bool = ...,
+        dry_run: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
+        expected_revision: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "author", b"author", "comment", b"comment", "dry_run", b"dry_run", "expected_revision", b"expected_revision", "force", b"force", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schema", b"schema"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_revision", b"_expected_revision"]) -> typing_extensions.Literal["expected_revision"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "author", b"author", "comment", b"comment", "dry_run", b"dry_run", "expected_revision", b"expected_revision", "force", b"force", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schema", b"schema"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_revision: _TypeAlias = _typing.Literal["expected_revision"]  # noqa: Y015
+    _WhichOneofArgType__expected_revision: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_revision) -> _WhichOneofReturnType__expected_revision | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigSetSchemaRequest = ConfigSetSchemaRequest
+Global___ConfigSetSchemaRequest: _TypeAlias = ConfigSetSchemaRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSetSchemaResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSetSchemaResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VIOLATIONS_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def violations(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigViolation]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    VIOLATIONS_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def violations(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigViolation]:
         """Dry run only: the first 100 violations in existing content."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
         Spring application would read differently.
         """
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        violations: collections.abc.Iterable[global___ConfigViolation] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        violations: _abc.Iterable[Global___ConfigViolation] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "violations", b"violations", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "violations", b"violations", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSetSchemaResponse = ConfigSetSchemaResponse
+Global___ConfigSetSchemaResponse: _TypeAlias = ConfigSetSchemaResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDeleteSchemaRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDeleteSchemaRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    EXPECTED_REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    EXPECTED_REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    group: builtins.str
-    name: builtins.str
+    group: _builtins.str
+    name: _builtins.str
     """Empty: the schema of the group."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
-    expected_revision: builtins.int
+    expected_revision: _builtins.int
     """As in ConfigSetSchemaRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        override_reason: builtins.str = ...,
-        expected_revision: builtins.int | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        override_reason: _builtins.str = ...,
+        expected_revision: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_revision", b"_expected_revision"]) -> typing_extensions.Literal["expected_revision"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_revision: _TypeAlias = _typing.Literal["expected_revision"]  # noqa: Y015
+    _WhichOneofArgType__expected_revision: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_revision) -> _WhichOneofReturnType__expected_revision | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigDeleteSchemaRequest = ConfigDeleteSchemaRequest
+Global___ConfigDeleteSchemaRequest: _TypeAlias = ConfigDeleteSchemaRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigDeleteSchemaResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigDeleteSchemaResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigDeleteSchemaResponse = ConfigDeleteSchemaResponse
+Global___ConfigDeleteSchemaResponse: _TypeAlias = ConfigDeleteSchemaResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigListSchemasRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigListSchemasRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    group: builtins.str
+    group: _builtins.str
     """Only this group; empty means all."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        group: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        group: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigListSchemasRequest = ConfigListSchemasRequest
+Global___ConfigListSchemasRequest: _TypeAlias = ConfigListSchemasRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigListSchemasResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigListSchemasResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    SCHEMAS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigSchema]: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    SCHEMAS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchema]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        schemas: collections.abc.Iterable[global___ConfigSchema] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        schemas: _abc.Iterable[Global___ConfigSchema] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "schemas", b"schemas"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "schemas", b"schemas"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigListSchemasResponse = ConfigListSchemasResponse
+Global___ConfigListSchemasResponse: _TypeAlias = ConfigListSchemasResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGrayRule(google.protobuf.message.Message):
+@_typing.final
+class ConfigGrayRule(_message.Message):
     """A canary rule, which selects instances. An instance must match every field that is set. At least one field must be
     set.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    INSTANCES_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    CIDRS_FIELD_NUMBER: builtins.int
-    PERCENT_FIELD_NUMBER: builtins.int
-    @property
-    def instances(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The instance has one of these ids; at most 1000."""
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """The instance has all of these labels."""
-    @property
-    def cidrs(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The instance's address is in one of these CIDR ranges, such as 10.1.0.0/16 or fd00::/8; at most 100."""
-    percent: builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    CIDRS_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    percent: _builtins.int
     """The percentage of instances to select, 1 to 100; 0 means not set. Selection uses a stable hash of the entry and the
     instance id, so raising the percentage keeps the instances already selected. Instances without an id are never
     selected.
     """
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The instance has one of these ids; at most 1000."""
+
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """The instance has all of these labels."""
+
+    @_builtins.property
+    def cidrs(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The instance's address is in one of these CIDR ranges, such as 10.1.0.0/16 or fd00::/8; at most 100."""
+
     def __init__(
         self,
         *,
-        instances: collections.abc.Iterable[builtins.str] | None = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        cidrs: collections.abc.Iterable[builtins.str] | None = ...,
-        percent: builtins.int = ...,
+        instances: _abc.Iterable[_builtins.str] | None = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        cidrs: _abc.Iterable[_builtins.str] | None = ...,
+        percent: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["cidrs", b"cidrs", "instances", b"instances", "labels", b"labels", "percent", b"percent"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cidrs", b"cidrs", "instances", b"instances", "labels", b"labels", "percent", b"percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigGrayRule = ConfigGrayRule
+Global___ConfigGrayRule: _TypeAlias = ConfigGrayRule  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGray(google.protobuf.message.Message):
+@_typing.final
+class ConfigGray(_message.Message):
     """An active canary release."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    NEWEST_VERSION_FIELD_NUMBER: builtins.int
-    RULE_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    STARTED_AT_MS_FIELD_NUMBER: builtins.int
-    AUTO_ABORT_FIELD_NUMBER: builtins.int
-    REJECTED_BY_FIELD_NUMBER: builtins.int
-    REJECTIONS_FROM_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    NEWEST_VERSION_FIELD_NUMBER: _builtins.int
+    RULE_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    STARTED_AT_MS_FIELD_NUMBER: _builtins.int
+    AUTO_ABORT_FIELD_NUMBER: _builtins.int
+    REJECTED_BY_FIELD_NUMBER: _builtins.int
+    REJECTIONS_FROM_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """The version that the selected instances see."""
-    newest_version: builtins.int
+    newest_version: _builtins.int
     """The version that all other instances see; 0 if the entry does not exist for them."""
-    @property
-    def rule(self) -> global___ConfigGrayRule: ...
-    author: builtins.str
-    comment: builtins.str
-    started_at_ms: builtins.int
-    auto_abort: builtins.int
+    author: _builtins.str
+    comment: _builtins.str
+    started_at_ms: _builtins.int
+    auto_abort: _builtins.int
     """The release is aborted once this many instances have rejected its version; 0 means never."""
-    @property
-    def rejected_by(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def rule(self) -> Global___ConfigGrayRule: ...
+    @_builtins.property
+    def rejected_by(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The instances that have rejected the version, by id, or by address if they have no id. Without `auto_abort`, only
         the first ones are recorded.
         """
-    @property
-    def rejections_from(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Only the rejections of these principals are recorded; empty means all."""
+
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        newest_version: builtins.int = ...,
-        rule: global___ConfigGrayRule | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        started_at_ms: builtins.int = ...,
-        auto_abort: builtins.int = ...,
-        rejected_by: collections.abc.Iterable[builtins.str] | None = ...,
-        rejections_from: collections.abc.Iterable[builtins.str] | None = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        newest_version: _builtins.int = ...,
+        rule: Global___ConfigGrayRule | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        started_at_ms: _builtins.int = ...,
+        auto_abort: _builtins.int = ...,
+        rejected_by: _abc.Iterable[_builtins.str] | None = ...,
+        rejections_from: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key", "rule", b"rule"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rejections_from", b"rejections_from", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "rule", b"rule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rejections_from", b"rejections_from", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigGray = ConfigGray
+Global___ConfigGray: _TypeAlias = ConfigGray  # noqa: Y015
 
-@typing_extensions.final
-class ConfigStartGrayRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigStartGrayRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    DRAFT_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    RULE_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    EXPECTED_GRAY_VERSION_FIELD_NUMBER: builtins.int
-    AUTO_ABORT_FIELD_NUMBER: builtins.int
-    REJECTIONS_FROM_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    DRAFT_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    RULE_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    EXPECTED_GRAY_VERSION_FIELD_NUMBER: _builtins.int
+    AUTO_ABORT_FIELD_NUMBER: _builtins.int
+    REJECTIONS_FROM_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def draft(self) -> global___ConfigDraft:
-        """The canary content. If absent, only the rule of the active canary release is changed."""
-    @property
-    def key(self) -> global___ConfigKey:
-        """The entry, if there is no draft."""
-    @property
-    def rule(self) -> global___ConfigGrayRule:
-        """If absent, the active canary release keeps its rule; one must then be active."""
-    author: builtins.str
-    comment: builtins.str
-    expected_gray_version: builtins.int
+    author: _builtins.str
+    comment: _builtins.str
+    expected_gray_version: _builtins.int
     """Compare-and-swap: the number that the canary version must have, or 0 if no canary release may be active. A mismatch
     fails with ABORTED/VERSION_CONFLICT. If absent, an active canary release is replaced.
     """
-    auto_abort: builtins.int
+    auto_abort: _builtins.int
     """Aborts the release once this many of the selected instances have rejected the version, 1 to 100; 0 means never.
     Needs a draft. If absent, an active canary release keeps its setting.
     """
-    @property
-    def rejections_from(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    keep_protection: _builtins.bool
+    """As in ConfigPublishRequest."""
+    override_reason: _builtins.str
+    """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def draft(self) -> Global___ConfigDraft:
+        """The canary content. If absent, only the rule of the active canary release is changed."""
+
+    @_builtins.property
+    def key(self) -> Global___ConfigKey:
+        """The entry, if there is no draft."""
+
+    @_builtins.property
+    def rule(self) -> Global___ConfigGrayRule:
+        """If absent, the active canary release keeps its rule; one must then be active."""
+
+    @_builtins.property
+    def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
         empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
         """
-    keep_protection: builtins.bool
-    """As in ConfigPublishRequest."""
-    override_reason: builtins.str
-    """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        draft: global___ConfigDraft | None = ...,
-        key: global___ConfigKey | None = ...,
-        rule: global___ConfigGrayRule | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        expected_gray_version: builtins.int | None = ...,
-        auto_abort: builtins.int | None = ...,
-        rejections_from: collections.abc.Iterable[builtins.str] | None = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        draft: Global___ConfigDraft | None = ...,
+        key: Global___ConfigKey | None = ...,
+        rule: Global___ConfigGrayRule | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        expected_gray_version: _builtins.int | None = ...,
+        auto_abort: _builtins.int | None = ...,
+        rejections_from: _abc.Iterable[_builtins.str] | None = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "auto_abort", b"auto_abort", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "key", b"key", "operation", b"operation", "rule", b"rule"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rejections_from", b"rejections_from", "rule", b"rule"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_auto_abort", b"_auto_abort"]) -> typing_extensions.Literal["auto_abort"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_draft", b"_draft"]) -> typing_extensions.Literal["draft"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_gray_version", b"_expected_gray_version"]) -> typing_extensions.Literal["expected_gray_version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_rule", b"_rule"]) -> typing_extensions.Literal["rule"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "auto_abort", b"auto_abort", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "key", b"key", "operation", b"operation", "rule", b"rule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rejections_from", b"rejections_from", "rule", b"rule"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__auto_abort: _TypeAlias = _typing.Literal["auto_abort"]  # noqa: Y015
+    _WhichOneofArgType__auto_abort: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort"]  # noqa: Y015
+    _WhichOneofReturnType__draft: _TypeAlias = _typing.Literal["draft"]  # noqa: Y015
+    _WhichOneofArgType__draft: _TypeAlias = _typing.Literal["_draft", b"_draft"]  # noqa: Y015
+    _WhichOneofReturnType__expected_gray_version: _TypeAlias = _typing.Literal["expected_gray_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_gray_version: _TypeAlias = _typing.Literal["_expected_gray_version", b"_expected_gray_version"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType__rule: _TypeAlias = _typing.Literal["rule"]  # noqa: Y015
+    _WhichOneofArgType__rule: _TypeAlias = _typing.Literal["_rule", b"_rule"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__auto_abort) -> _WhichOneofReturnType__auto_abort | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__draft) -> _WhichOneofReturnType__draft | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_gray_version) -> _WhichOneofReturnType__expected_gray_version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__rule) -> _WhichOneofReturnType__rule | None: ...
 
-global___ConfigStartGrayRequest = ConfigStartGrayRequest
+Global___ConfigStartGrayRequest: _TypeAlias = ConfigStartGrayRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigEndGrayRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigEndGrayRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    EXPECTED_VERSION_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    KEEP_PROTECTION_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def key(self) -> global___ConfigKey: ...
-    expected_version: builtins.int
+    expected_version: _builtins.int
     """The number that the canary version must have. If absent, any version is accepted."""
-    author: builtins.str
-    comment: builtins.str
-    keep_protection: builtins.bool
+    author: _builtins.str
+    comment: _builtins.str
+    keep_protection: _builtins.bool
     """As in ConfigPublishRequest."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """As in ConfigPublishRequest."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        key: global___ConfigKey | None = ...,
-        expected_version: builtins.int | None = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        keep_protection: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        key: Global___ConfigKey | None = ...,
+        expected_version: _builtins.int | None = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        keep_protection: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_expected_version", b"_expected_version"]) -> typing_extensions.Literal["expected_version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ConfigEndGrayRequest = ConfigEndGrayRequest
+Global___ConfigEndGrayRequest: _TypeAlias = ConfigEndGrayRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigGrayResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigGrayResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    NEWEST_VERSION_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    version: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    NEWEST_VERSION_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """Number of the canary version that was started, promoted or aborted."""
-    newest_version: builtins.int
+    newest_version: _builtins.int
     """Number of the newest version afterwards; 0 if the entry does not exist."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
         Spring application would read differently.
         """
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        version: builtins.int = ...,
-        newest_version: builtins.int = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        version: _builtins.int = ...,
+        newest_version: _builtins.int = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "newest_version", b"newest_version", "version", b"version", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "newest_version", b"newest_version", "version", b"version", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigGrayResponse = ConfigGrayResponse
+Global___ConfigGrayResponse: _TypeAlias = ConfigGrayResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigListGraysRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigListGraysRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    group: builtins.str
+    group: _builtins.str
     """Only this group; empty means all."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        group: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        group: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigListGraysRequest = ConfigListGraysRequest
+Global___ConfigListGraysRequest: _TypeAlias = ConfigListGraysRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigListGraysResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigListGraysResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    GRAYS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def grays(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigGray]: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    GRAYS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def grays(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigGray]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        grays: collections.abc.Iterable[global___ConfigGray] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        grays: _abc.Iterable[Global___ConfigGray] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["grays", b"grays", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["grays", b"grays", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigListGraysResponse = ConfigListGraysResponse
+Global___ConfigListGraysResponse: _TypeAlias = ConfigListGraysResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReceiptsRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigReceiptsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def key(self) -> global___ConfigKey: ...
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        key: global___ConfigKey | None = ...,
+        namespace: _builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReceiptsRequest = ConfigReceiptsRequest
+Global___ConfigReceiptsRequest: _TypeAlias = ConfigReceiptsRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReceiptsResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigReceiptsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RECEIPTS_FIELD_NUMBER: builtins.int
-    SILENT_MEMBERS_FIELD_NUMBER: builtins.int
-    GRAY_VERSION_FIELD_NUMBER: builtins.int
-    REJECTED_BY_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def receipts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigReceipt]:
-        """The rollout status of each connected subscriber, sorted by id."""
-    @property
-    def silent_members(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Names of members that did not respond. Their subscribers are missing from the list."""
-    gray_version: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    RECEIPTS_FIELD_NUMBER: _builtins.int
+    SILENT_MEMBERS_FIELD_NUMBER: _builtins.int
+    GRAY_VERSION_FIELD_NUMBER: _builtins.int
+    REJECTED_BY_FIELD_NUMBER: _builtins.int
+    gray_version: _builtins.int
     """Number of the canary version; 0 if no canary release is active."""
-    @property
-    def rejected_by(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def receipts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigReceipt]:
+        """The rollout status of each connected subscriber, sorted by id."""
+
+    @_builtins.property
+    def silent_members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Names of members that did not respond. Their subscribers are missing from the list."""
+
+    @_builtins.property
+    def rejected_by(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """As in ConfigGray. These instances need not be connected."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        receipts: collections.abc.Iterable[global___ConfigReceipt] | None = ...,
-        silent_members: collections.abc.Iterable[builtins.str] | None = ...,
-        gray_version: builtins.int = ...,
-        rejected_by: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        receipts: _abc.Iterable[Global___ConfigReceipt] | None = ...,
+        silent_members: _abc.Iterable[_builtins.str] | None = ...,
+        gray_version: _builtins.int = ...,
+        rejected_by: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["gray_version", b"gray_version", "header", b"header", "receipts", b"receipts", "rejected_by", b"rejected_by", "silent_members", b"silent_members"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["gray_version", b"gray_version", "header", b"header", "receipts", b"receipts", "rejected_by", b"rejected_by", "silent_members", b"silent_members"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReceiptsResponse = ConfigReceiptsResponse
+Global___ConfigReceiptsResponse: _TypeAlias = ConfigReceiptsResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigReceipt(google.protobuf.message.Message):
+@_typing.final
+class ConfigReceipt(_message.Message):
     """The rollout status of one subscriber. A subscriber with `resolve` also appears for each entry that its placeholders
     use, with the versions of that entry.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    INSTANCE_FIELD_NUMBER: builtins.int
-    MEMBER_FIELD_NUMBER: builtins.int
-    SENT_VERSION_FIELD_NUMBER: builtins.int
-    RUNNING_VERSION_FIELD_NUMBER: builtins.int
-    ACKNOWLEDGED_AT_MS_FIELD_NUMBER: builtins.int
-    FAILURE_FIELD_NUMBER: builtins.int
-    MEANT_VERSION_FIELD_NUMBER: builtins.int
-    @property
-    def instance(self) -> global___ConfigInstance: ...
-    member: builtins.str
+    INSTANCE_FIELD_NUMBER: _builtins.int
+    MEMBER_FIELD_NUMBER: _builtins.int
+    SENT_VERSION_FIELD_NUMBER: _builtins.int
+    RUNNING_VERSION_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGED_AT_MS_FIELD_NUMBER: _builtins.int
+    FAILURE_FIELD_NUMBER: _builtins.int
+    MEANT_VERSION_FIELD_NUMBER: _builtins.int
+    member: _builtins.str
     """Member that serves the subscriber."""
-    sent_version: builtins.int
+    sent_version: _builtins.int
     """The version that was last sent to the subscriber; 0 if none."""
-    running_version: builtins.int
+    running_version: _builtins.int
     """The version that the subscriber last acknowledged as running; 0 if none. Also 0 if the subscriber runs its target
     version with outdated values in its placeholders.
     """
-    acknowledged_at_ms: builtins.int
+    acknowledged_at_ms: _builtins.int
     """When the server received that acknowledgement, in ms since 1970."""
-    failure: builtins.str
+    failure: _builtins.str
     """The subscriber's error message if it could not apply the sent version, or a note that its placeholders cannot be
     resolved; otherwise empty. A fixed text replaces a message that could quote a secret.
     """
-    meant_version: builtins.int
+    meant_version: _builtins.int
     """The target version, which the subscriber should run now; 0 if the entry does not exist for it."""
+    @_builtins.property
+    def instance(self) -> Global___ConfigInstance: ...
     def __init__(
         self,
         *,
-        instance: global___ConfigInstance | None = ...,
-        member: builtins.str = ...,
-        sent_version: builtins.int = ...,
-        running_version: builtins.int = ...,
-        acknowledged_at_ms: builtins.int = ...,
-        failure: builtins.str = ...,
-        meant_version: builtins.int = ...,
+        instance: Global___ConfigInstance | None = ...,
+        member: _builtins.str = ...,
+        sent_version: _builtins.int = ...,
+        running_version: _builtins.int = ...,
+        acknowledged_at_ms: _builtins.int = ...,
+        failure: _builtins.str = ...,
+        meant_version: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["instance", b"instance"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "running_version", b"running_version", "sent_version", b"sent_version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "running_version", b"running_version", "sent_version", b"sent_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigReceipt = ConfigReceipt
+Global___ConfigReceipt: _TypeAlias = ConfigReceipt  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSubscribeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSubscribeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    START_FIELD_NUMBER: builtins.int
-    ACK_FIELD_NUMBER: builtins.int
-    @property
-    def start(self) -> global___ConfigSubscription:
+    START_FIELD_NUMBER: _builtins.int
+    ACK_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def start(self) -> Global___ConfigSubscription:
         """Required in the first message, and not allowed in later ones."""
-    @property
-    def ack(self) -> global___ConfigAck:
+
+    @_builtins.property
+    def ack(self) -> Global___ConfigAck:
         """Acknowledges a version (ACK), or reports that it could not be applied (NACK)."""
+
     def __init__(
         self,
         *,
-        start: global___ConfigSubscription | None = ...,
-        ack: global___ConfigAck | None = ...,
+        start: Global___ConfigSubscription | None = ...,
+        ack: Global___ConfigAck | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["ack", b"ack", "request", b"request", "start", b"start"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack", b"ack", "request", b"request", "start", b"start"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["request", b"request"]) -> typing_extensions.Literal["start", "ack"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack", "request", b"request", "start", b"start"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack", "request", b"request", "start", b"start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_request: _TypeAlias = _typing.Literal["start", "ack"]  # noqa: Y015
+    _WhichOneofArgType_request: _TypeAlias = _typing.Literal["request", b"request"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_request) -> _WhichOneofReturnType_request | None: ...
 
-global___ConfigSubscribeRequest = ConfigSubscribeRequest
+Global___ConfigSubscribeRequest: _TypeAlias = ConfigSubscribeRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSubscription(google.protobuf.message.Message):
+@_typing.final
+class ConfigSubscription(_message.Message):
     """The entries to subscribe to: the union of `entries` and `groups`, or the whole namespace if both are empty."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    INSTANCE_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    GROUPS_FIELD_NUMBER: builtins.int
-    KNOWN_FIELD_NUMBER: builtins.int
-    WITH_JSON_FIELD_NUMBER: builtins.int
-    AT_LEAST_REVISION_FIELD_NUMBER: builtins.int
-    SERIALIZABLE_FIELD_NUMBER: builtins.int
-    ACCEPT_GZIP_FIELD_NUMBER: builtins.int
-    RESOLVE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    INSTANCE_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    WITH_JSON_FIELD_NUMBER: _builtins.int
+    AT_LEAST_REVISION_FIELD_NUMBER: _builtins.int
+    SERIALIZABLE_FIELD_NUMBER: _builtins.int
+    ACCEPT_GZIP_FIELD_NUMBER: _builtins.int
+    RESOLVE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def instance(self) -> global___ConfigInstance: ...
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKey]:
-        """At most 1000."""
-    @property
-    def groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """At most 100."""
-    @property
-    def known(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigKnown]:
-        """Versions that the subscriber has from an earlier subscription; at most 10000. The subscription resumes after them
-        instead of sending the current versions. A member that has not yet applied such a version first catches up with the
-        quorum.
-        """
-    with_json: builtins.bool
+    with_json: _builtins.bool
     """Also returns content as JSON."""
-    at_least_revision: builtins.int
+    at_least_revision: _builtins.int
     """The member waits until it has applied at least this revision; 0 means do not wait."""
-    serializable: builtins.bool
+    serializable: _builtins.bool
     """Starts from the member's own state. Otherwise the member first waits for up to 1 s for a majority, so that the
     snapshot is current. Set it when you resume, so that the subscription does not wait for an election.
     """
-    accept_gzip: builtins.bool
+    accept_gzip: _builtins.bool
     """The subscriber understands ConfigChange.gzip."""
-    resolve: builtins.bool
+    resolve: _builtins.bool
     """Resolves placeholders, as Get does with `resolve` and with `instance` as `seen_by`: with the subscriber's permissions,
     and with its canary versions of all entries. The member sends an entry again whenever an entry that it uses, directly
     or not, changes, appears or is deleted. It sends the current state, so it can skip versions that were replaced
@@ -3011,225 +3354,271 @@ class ConfigSubscription(google.protobuf.message.Message):
        resolved for a resolved one, or the reverse.
     5. Check ConfigSubscribeResponse.resolved, because an older member ignores this field.
     """
+    @_builtins.property
+    def instance(self) -> Global___ConfigInstance: ...
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigKey]:
+        """At most 1000."""
+
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 100."""
+
+    @_builtins.property
+    def known(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigKnown]:
+        """Versions that the subscriber has from an earlier subscription; at most 10000. The subscription resumes after them
+        instead of sending the current versions. A member that has not yet applied such a version first catches up with the
+        quorum.
+        """
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        instance: global___ConfigInstance | None = ...,
-        entries: collections.abc.Iterable[global___ConfigKey] | None = ...,
-        groups: collections.abc.Iterable[builtins.str] | None = ...,
-        known: collections.abc.Iterable[global___ConfigKnown] | None = ...,
-        with_json: builtins.bool = ...,
-        at_least_revision: builtins.int = ...,
-        serializable: builtins.bool = ...,
-        accept_gzip: builtins.bool = ...,
-        resolve: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        instance: Global___ConfigInstance | None = ...,
+        entries: _abc.Iterable[Global___ConfigKey] | None = ...,
+        groups: _abc.Iterable[_builtins.str] | None = ...,
+        known: _abc.Iterable[Global___ConfigKnown] | None = ...,
+        with_json: _builtins.bool = ...,
+        at_least_revision: _builtins.int = ...,
+        serializable: _builtins.bool = ...,
+        accept_gzip: _builtins.bool = ...,
+        resolve: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["instance", b"instance"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "resolve", b"resolve", "serializable", b"serializable", "with_json", b"with_json"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "resolve", b"resolve", "serializable", b"serializable", "with_json", b"with_json"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSubscription = ConfigSubscription
+Global___ConfigSubscription: _TypeAlias = ConfigSubscription  # noqa: Y015
 
-@typing_extensions.final
-class ConfigKnown(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigKnown(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    RESOLUTION_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
-    resolution: builtins.str
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    RESOLUTION_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    resolution: _builtins.str
     """With `resolve`: `entry.resolution`. Name the last change that was received, even if it was rejected or unresolved."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        resolution: builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        resolution: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "resolution", b"resolution", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "resolution", b"resolution", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigKnown = ConfigKnown
+Global___ConfigKnown: _TypeAlias = ConfigKnown  # noqa: Y015
 
-@typing_extensions.final
-class ConfigAck(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigAck(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    FAILURE_FIELD_NUMBER: builtins.int
-    RESOLUTION_FIELD_NUMBER: builtins.int
-    @property
-    def key(self) -> global___ConfigKey: ...
-    version: builtins.int
-    failure: builtins.str
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    FAILURE_FIELD_NUMBER: _builtins.int
+    RESOLUTION_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    failure: _builtins.str
     """Why the version could not be applied, at most 1024 characters; empty on success. The exact text "needs restart to
     apply this version" appears in the rollout status, but is no rejection of a canary version.
     """
-    resolution: builtins.str
+    resolution: _builtins.str
     """With `resolve`: `entry.resolution` of the delivery that is meant. On a new stream, acknowledge the running delivery
     before you repeat a rejection, so that the member can tell which of the used entries differ between them.
     """
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
     def __init__(
         self,
         *,
-        key: global___ConfigKey | None = ...,
-        version: builtins.int = ...,
-        failure: builtins.str = ...,
-        resolution: builtins.str = ...,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        failure: _builtins.str = ...,
+        resolution: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["key", b"key"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["failure", b"failure", "key", b"key", "resolution", b"resolution", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["failure", b"failure", "key", b"key", "resolution", b"resolution", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigAck = ConfigAck
+Global___ConfigAck: _TypeAlias = ConfigAck  # noqa: Y015
 
-@typing_extensions.final
-class ConfigAcknowledgeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigAcknowledgeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    INSTANCE_ID_FIELD_NUMBER: builtins.int
-    ACK_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    INSTANCE_ID_FIELD_NUMBER: _builtins.int
+    ACK_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    instance_id: builtins.str
+    instance_id: _builtins.str
     """The `instance.id` of the subscription."""
-    @property
-    def ack(self) -> global___ConfigAck: ...
+    @_builtins.property
+    def ack(self) -> Global___ConfigAck: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        instance_id: builtins.str = ...,
-        ack: global___ConfigAck | None = ...,
+        namespace: _builtins.str = ...,
+        instance_id: _builtins.str = ...,
+        ack: Global___ConfigAck | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["ack", b"ack"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack", b"ack", "instance_id", b"instance_id", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack", "instance_id", b"instance_id", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigAcknowledgeRequest = ConfigAcknowledgeRequest
+Global___ConfigAcknowledgeRequest: _TypeAlias = ConfigAcknowledgeRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigAcknowledgeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigAcknowledgeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigAcknowledgeResponse = ConfigAcknowledgeResponse
+Global___ConfigAcknowledgeResponse: _TypeAlias = ConfigAcknowledgeResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigRotateKeyRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigRotateKeyRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigRotateKeyRequest = ConfigRotateKeyRequest
+Global___ConfigRotateKeyRequest: _TypeAlias = ConfigRotateKeyRequest  # noqa: Y015
 
-@typing_extensions.final
-class ConfigRotateKeyResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigRotateKeyResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    FINGERPRINT_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    fingerprint: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    FINGERPRINT_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    fingerprint: _builtins.str
     """The fingerprint of the master key that is now in use."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Names members that did not respond, and counts data keys that no master key in the file could decrypt."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        fingerprint: builtins.str = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        fingerprint: _builtins.str = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["fingerprint", b"fingerprint", "header", b"header", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["fingerprint", b"fingerprint", "header", b"header", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigRotateKeyResponse = ConfigRotateKeyResponse
+Global___ConfigRotateKeyResponse: _TypeAlias = ConfigRotateKeyResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigSubscribeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigSubscribeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CHANGES_FIELD_NUMBER: builtins.int
-    IN_STEP_FIELD_NUMBER: builtins.int
-    ACK_DELAY_MS_FIELD_NUMBER: builtins.int
-    RESOLVED_FIELD_NUMBER: builtins.int
-    PARTIAL_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader:
-        """The revision that the subscriber has reached with this message."""
-    @property
-    def changes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ConfigChange]:
-        """The changes of one revision, or a part of them or of the initial snapshot; see `partial`."""
-    in_step: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    CHANGES_FIELD_NUMBER: _builtins.int
+    IN_STEP_FIELD_NUMBER: _builtins.int
+    ACK_DELAY_MS_FIELD_NUMBER: _builtins.int
+    RESOLVED_FIELD_NUMBER: _builtins.int
+    PARTIAL_FIELD_NUMBER: _builtins.int
+    in_step: _builtins.bool
     """The end-of-snapshot marker, sent once: the state as of header.revision has been sent, and changes follow."""
-    ack_delay_ms: builtins.int
+    ack_delay_ms: _builtins.int
     """A member with many subscribers asks them to delay a successful acknowledgement by half of this time to all of it, so
     that it can deliver the version to the others first. At most 1,000. Send a rejection at once.
     """
-    resolved: builtins.bool
+    resolved: _builtins.bool
     """True in every message of a subscription with `resolve`. If it is false there, the member is older and sends entries
     as they are stored. An entry whose content lacks `${` is then valid as it is. Any other entry, including one in
     `known`, must not reach the application: read it with Get (`resolve` and `seen_by`), or use another member. An older
     member does not report changes of the used entries.
     """
-    partial: builtins.bool
+    partial: _builtins.bool
     """The next message continues this revision or the snapshot, and may have no changes. A revision is split if it exceeds
     1 MiB, or if the member must load an entry, such as a secret. Wait for a message without this flag to apply a
     publication as a whole. Older members never set it.
     """
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader:
+        """The revision that the subscriber has reached with this message."""
+
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigChange]:
+        """The changes of one revision, or a part of them or of the initial snapshot; see `partial`."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        changes: collections.abc.Iterable[global___ConfigChange] | None = ...,
-        in_step: builtins.bool = ...,
-        ack_delay_ms: builtins.int = ...,
-        resolved: builtins.bool = ...,
-        partial: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        changes: _abc.Iterable[Global___ConfigChange] | None = ...,
+        in_step: _builtins.bool = ...,
+        ack_delay_ms: _builtins.int = ...,
+        resolved: _builtins.bool = ...,
+        partial: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step", "partial", b"partial", "resolved", b"resolved"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ack_delay_ms", b"ack_delay_ms", "changes", b"changes", "header", b"header", "in_step", b"in_step", "partial", b"partial", "resolved", b"resolved"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigSubscribeResponse = ConfigSubscribeResponse
+Global___ConfigSubscribeResponse: _TypeAlias = ConfigSubscribeResponse  # noqa: Y015
 
-@typing_extensions.final
-class ConfigChange(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ConfigChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ENTRY_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    GZIP_FIELD_NUMBER: builtins.int
-    UNRESOLVED_FIELD_NUMBER: builtins.int
-    @property
-    def entry(self) -> global___ConfigEntry: ...
-    kind: global___ConfigChangeKind.ValueType
+    ENTRY_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    GZIP_FIELD_NUMBER: _builtins.int
+    UNRESOLVED_FIELD_NUMBER: _builtins.int
+    kind: Global___ConfigChangeKind.ValueType
     """Why this version is sent."""
-    gzip: builtins.bytes
+    gzip: _builtins.bytes
     """Only with `accept_gzip`, for a large entry: a serialized ConfigEntry, compressed with gzip, that replaces `entry`.
     `entry` then has only the key and the version.
     """
-    @property
-    def unresolved(self) -> global___ConfigUnresolved:
+    @_builtins.property
+    def entry(self) -> Global___ConfigEntry: ...
+    @_builtins.property
+    def unresolved(self) -> Global___ConfigUnresolved:
         """Only with `resolve`: set if the placeholders of this version cannot be resolved. `entry` then has only the key, the
         version and a resolution that no successful delivery has. This is neither content nor a deletion. The client keeps
         its last good value, also in its cache, and tells the application why. Without such a value, the entry has failed to
@@ -3237,38 +3626,47 @@ class ConfigChange(google.protobuf.message.Message):
         rejection. The stream continues. The member repeats the error on each new stream, and sends the entry as soon as it
         can be resolved, even if the result is the last good value.
         """
+
     def __init__(
         self,
         *,
-        entry: global___ConfigEntry | None = ...,
-        kind: global___ConfigChangeKind.ValueType = ...,
-        gzip: builtins.bytes = ...,
-        unresolved: global___ConfigUnresolved | None = ...,
+        entry: Global___ConfigEntry | None = ...,
+        kind: Global___ConfigChangeKind.ValueType = ...,
+        gzip: _builtins.bytes = ...,
+        unresolved: Global___ConfigUnresolved | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_unresolved", b"_unresolved", "entry", b"entry", "unresolved", b"unresolved"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_unresolved", b"_unresolved", "entry", b"entry", "gzip", b"gzip", "kind", b"kind", "unresolved", b"unresolved"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_unresolved", b"_unresolved"]) -> typing_extensions.Literal["unresolved"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_unresolved", b"_unresolved", "entry", b"entry", "unresolved", b"unresolved"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_unresolved", b"_unresolved", "entry", b"entry", "gzip", b"gzip", "kind", b"kind", "unresolved", b"unresolved"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__unresolved: _TypeAlias = _typing.Literal["unresolved"]  # noqa: Y015
+    _WhichOneofArgType__unresolved: _TypeAlias = _typing.Literal["_unresolved", b"_unresolved"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__unresolved) -> _WhichOneofReturnType__unresolved | None: ...
 
-global___ConfigChange = ConfigChange
+Global___ConfigChange: _TypeAlias = ConfigChange  # noqa: Y015
 
-@typing_extensions.final
-class ConfigUnresolved(google.protobuf.message.Message):
+@_typing.final
+class ConfigUnresolved(_message.Message):
     """Why the placeholders of an entry cannot be resolved for a subscriber."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CODE_FIELD_NUMBER: builtins.int
-    MESSAGE_FIELD_NUMBER: builtins.int
-    code: builtins.str
+    CODE_FIELD_NUMBER: _builtins.int
+    MESSAGE_FIELD_NUMBER: _builtins.int
+    code: _builtins.str
     """The error code that Get would return: PLACEHOLDER_UNRESOLVED or PERMISSION_DENIED."""
-    message: builtins.str
+    message: _builtins.str
     """The error message. It never quotes secret content."""
     def __init__(
         self,
         *,
-        code: builtins.str = ...,
-        message: builtins.str = ...,
+        code: _builtins.str = ...,
+        message: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["code", b"code", "message", b"message"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ConfigUnresolved = ConfigUnresolved
+Global___ConfigUnresolved: _TypeAlias = ConfigUnresolved  # noqa: Y015

@@ -9,426 +9,501 @@ with '.'. The versions of an entry are numbered from 1. Every change takes the n
 a canary release. Numbering continues after a deletion, so a version number is never reused. For the same
 reason, a new entry can start above 1 once entries have been purged.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.config_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import config_pb2 as _config_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class ConfigStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Publish: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigPublishRequest,
-        store_client.v1.config_pb2.ConfigPublishResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> ConfigAsyncStub: ...
+    Publish: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigPublishRequest, _config_pb2.ConfigPublishResponse]
     """Publishes one or more entries atomically, at one revision.
 
     Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
     if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
     FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
     """
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigGetRequest,
-        store_client.v1.config_pb2.ConfigGetResponse,
-    ]
+    Get: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigGetRequest, _config_pb2.ConfigGetResponse]
     """Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
     NOT_FOUND/VERSION_NOT_FOUND if the requested version never existed or is no longer retained. The content of a secret
     version needs the action REVEAL, also through a placeholder, and the read is audited.
     """
-    List: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigListRequest,
-        store_client.v1.config_pb2.ConfigListResponse,
-    ]
+    List: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigListRequest, _config_pb2.ConfigListResponse]
     """Lists entries, sorted by group and name."""
-    Browse: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigBrowseRequest,
-        store_client.v1.config_pb2.ConfigBrowseResponse,
-    ]
+    Browse: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigBrowseRequest, _config_pb2.ConfigBrowseResponse]
     """Lists the groups and entries that the caller may read, with their canary releases. Unlike List, it leaves out the
     other entries instead of failing, and it includes entries that have only a canary version.
     """
-    Validate: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigValidateRequest,
-        store_client.v1.config_pb2.ConfigValidateResponse,
-    ]
+    Validate: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigValidateRequest, _config_pb2.ConfigValidateResponse]
     """Checks a draft against its format, its schemas and the rules of its group, and returns the problems with their
     positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
     read and write permission on the entry.
     """
-    References: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigReferencesRequest,
-        store_client.v1.config_pb2.ConfigReferencesResponse,
-    ]
+    References: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigReferencesRequest, _config_pb2.ConfigReferencesResponse]
     """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
     not exist. Needs read permission on it.
     """
-    Search: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigSearchRequest,
-        store_client.v1.config_pb2.ConfigSearchResponse,
-    ]
+    Search: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigSearchRequest, _config_pb2.ConfigSearchResponse]
     """Searches the content of the newest versions."""
-    Delete: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigDeleteRequest,
-        store_client.v1.config_pb2.ConfigDeleteResponse,
-    ]
+    Delete: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigDeleteRequest, _config_pb2.ConfigDeleteResponse]
     """Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained."""
-    Purge: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigPurgeRequest,
-        store_client.v1.config_pb2.ConfigPurgeResponse,
-    ]
+    Purge: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigPurgeRequest, _config_pb2.ConfigPurgeResponse]
     """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
     Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
     """
-    History: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigHistoryRequest,
-        store_client.v1.config_pb2.ConfigHistoryResponse,
-    ]
+    History: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigHistoryRequest, _config_pb2.ConfigHistoryResponse]
     """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
     existed, or was purged.
     """
-    Diff: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigDiffRequest,
-        store_client.v1.config_pb2.ConfigDiffResponse,
-    ]
+    Diff: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigDiffRequest, _config_pb2.ConfigDiffResponse]
     """Compares two versions, or a version with a given content, line by line."""
-    Rollback: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigRollbackRequest,
-        store_client.v1.config_pb2.ConfigPublishResponse,
-    ]
+    Rollback: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigRollbackRequest, _config_pb2.ConfigPublishResponse]
     """Publishes the content of an old version as a new version. Fails with NOT_FOUND/VERSION_NOT_FOUND if the old version
     is no longer retained. Other errors are those of Publish.
     """
-    SetRetention: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigSetRetentionRequest,
-        store_client.v1.config_pb2.ConfigSetRetentionResponse,
-    ]
+    SetRetention: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigSetRetentionRequest, _config_pb2.ConfigSetRetentionResponse]
     """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
     effect when an entry is next published, or when the leader next checks it.
     """
-    Plan: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigPlanRequest,
-        store_client.v1.config_pb2.ConfigPlanResponse,
-    ]
+    Plan: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigPlanRequest, _config_pb2.ConfigPlanResponse]
     """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
     changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 
     Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
     Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
     """
-    Apply: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigApplyRequest,
-        store_client.v1.config_pb2.ConfigApplyResponse,
-    ]
+    Apply: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigApplyRequest, _config_pb2.ConfigApplyResponse]
     """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
 
     Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
     entry with a broken reference.
     """
-    SetSchema: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigSetSchemaRequest,
-        store_client.v1.config_pb2.ConfigSetSchemaResponse,
-    ]
+    SetSchema: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigSetSchemaRequest, _config_pb2.ConfigSetSchemaResponse]
     """Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
     the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
     it.
     """
-    DeleteSchema: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigDeleteSchemaRequest,
-        store_client.v1.config_pb2.ConfigDeleteSchemaResponse,
-    ]
+    DeleteSchema: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigDeleteSchemaRequest, _config_pb2.ConfigDeleteSchemaResponse]
     """Detaches a schema. NOT_FOUND/SCHEMA_NOT_FOUND if there is none."""
-    ListSchemas: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigListSchemasRequest,
-        store_client.v1.config_pb2.ConfigListSchemasResponse,
-    ]
+    ListSchemas: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigListSchemasRequest, _config_pb2.ConfigListSchemasResponse]
     """Lists schemas."""
-    StartGray: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigStartGrayRequest,
-        store_client.v1.config_pb2.ConfigGrayResponse,
-    ]
+    StartGray: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigStartGrayRequest, _config_pb2.ConfigGrayResponse]
     """Starts a canary release. The content gets its own version number, and the instances that the rule selects see it
     instead of the newest version. If a canary release is already active, replaces its content or its rule.
     """
-    PromoteGray: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigEndGrayRequest,
-        store_client.v1.config_pb2.ConfigGrayResponse,
-    ]
+    PromoteGray: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]
     """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
     canary release is active.
     """
-    AbortGray: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigEndGrayRequest,
-        store_client.v1.config_pb2.ConfigGrayResponse,
-    ]
+    AbortGray: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]
     """Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
     no canary release is active.
     """
-    ListGrays: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigListGraysRequest,
-        store_client.v1.config_pb2.ConfigListGraysResponse,
-    ]
+    ListGrays: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigListGraysRequest, _config_pb2.ConfigListGraysResponse]
     """Lists the active canary releases."""
-    Receipts: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigReceiptsRequest,
-        store_client.v1.config_pb2.ConfigReceiptsResponse,
-    ]
+    Receipts: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigReceiptsRequest, _config_pb2.ConfigReceiptsResponse]
     """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
     lists those that did not respond or are behind. Every other member has applied everything that was published before
     the request.
     """
-    Subscribe: grpc.StreamStreamMultiCallable[
-        store_client.v1.config_pb2.ConfigSubscribeRequest,
-        store_client.v1.config_pb2.ConfigSubscribeResponse,
-    ]
+    Subscribe: _grpc.StreamStreamMultiCallable[_config_pb2.ConfigSubscribeRequest, _config_pb2.ConfigSubscribeResponse]
     """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
     in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
     """
-    Acknowledge: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigAcknowledgeRequest,
-        store_client.v1.config_pb2.ConfigAcknowledgeResponse,
-    ]
+    Acknowledge: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigAcknowledgeRequest, _config_pb2.ConfigAcknowledgeResponse]
     """Acknowledges or rejects a version for a subscriber that cannot write to its stream, as with the JSON API. Any member
     accepts the call. Fails with INVALID_ARGUMENT unless a stream of the same principal and instance id has the entry.
     """
-    RotateKey: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.config_pb2.ConfigRotateKeyRequest,
-        store_client.v1.config_pb2.ConfigRotateKeyResponse,
-    ]
+    RotateKey: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigRotateKeyRequest, _config_pb2.ConfigRotateKeyResponse]
     """Encrypts the data keys of secret entries with the first master key in the member's key file, and adds a data key for
     later versions. Fails with NOT_READY if a member that responds lacks that master key. Needs MANAGE on the cluster.
     """
 
-class ConfigServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class ConfigAsyncStub(ConfigStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Publish: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigPublishRequest, _config_pb2.ConfigPublishResponse]  # type: ignore[assignment]
+    """Publishes one or more entries atomically, at one revision.
+
+    Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
+    if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
+    FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+    """
+    Get: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigGetRequest, _config_pb2.ConfigGetResponse]  # type: ignore[assignment]
+    """Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
+    NOT_FOUND/VERSION_NOT_FOUND if the requested version never existed or is no longer retained. The content of a secret
+    version needs the action REVEAL, also through a placeholder, and the read is audited.
+    """
+    List: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigListRequest, _config_pb2.ConfigListResponse]  # type: ignore[assignment]
+    """Lists entries, sorted by group and name."""
+    Browse: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigBrowseRequest, _config_pb2.ConfigBrowseResponse]  # type: ignore[assignment]
+    """Lists the groups and entries that the caller may read, with their canary releases. Unlike List, it leaves out the
+    other entries instead of failing, and it includes entries that have only a canary version.
+    """
+    Validate: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigValidateRequest, _config_pb2.ConfigValidateResponse]  # type: ignore[assignment]
+    """Checks a draft against its format, its schemas and the rules of its group, and returns the problems with their
+    positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
+    read and write permission on the entry.
+    """
+    References: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigReferencesRequest, _config_pb2.ConfigReferencesResponse]  # type: ignore[assignment]
+    """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
+    not exist. Needs read permission on it.
+    """
+    Search: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigSearchRequest, _config_pb2.ConfigSearchResponse]  # type: ignore[assignment]
+    """Searches the content of the newest versions."""
+    Delete: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigDeleteRequest, _config_pb2.ConfigDeleteResponse]  # type: ignore[assignment]
+    """Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained."""
+    Purge: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigPurgeRequest, _config_pb2.ConfigPurgeResponse]  # type: ignore[assignment]
+    """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
+    Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
+    """
+    History: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigHistoryRequest, _config_pb2.ConfigHistoryResponse]  # type: ignore[assignment]
+    """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
+    existed, or was purged.
+    """
+    Diff: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigDiffRequest, _config_pb2.ConfigDiffResponse]  # type: ignore[assignment]
+    """Compares two versions, or a version with a given content, line by line."""
+    Rollback: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigRollbackRequest, _config_pb2.ConfigPublishResponse]  # type: ignore[assignment]
+    """Publishes the content of an old version as a new version. Fails with NOT_FOUND/VERSION_NOT_FOUND if the old version
+    is no longer retained. Other errors are those of Publish.
+    """
+    SetRetention: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigSetRetentionRequest, _config_pb2.ConfigSetRetentionResponse]  # type: ignore[assignment]
+    """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
+    effect when an entry is next published, or when the leader next checks it.
+    """
+    Plan: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigPlanRequest, _config_pb2.ConfigPlanResponse]  # type: ignore[assignment]
+    """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
+    changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
+
+    Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
+    Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
+    """
+    Apply: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigApplyRequest, _config_pb2.ConfigApplyResponse]  # type: ignore[assignment]
+    """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
+
+    Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
+    entry with a broken reference.
+    """
+    SetSchema: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigSetSchemaRequest, _config_pb2.ConfigSetSchemaResponse]  # type: ignore[assignment]
+    """Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
+    the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
+    it.
+    """
+    DeleteSchema: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigDeleteSchemaRequest, _config_pb2.ConfigDeleteSchemaResponse]  # type: ignore[assignment]
+    """Detaches a schema. NOT_FOUND/SCHEMA_NOT_FOUND if there is none."""
+    ListSchemas: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigListSchemasRequest, _config_pb2.ConfigListSchemasResponse]  # type: ignore[assignment]
+    """Lists schemas."""
+    StartGray: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigStartGrayRequest, _config_pb2.ConfigGrayResponse]  # type: ignore[assignment]
+    """Starts a canary release. The content gets its own version number, and the instances that the rule selects see it
+    instead of the newest version. If a canary release is already active, replaces its content or its rule.
+    """
+    PromoteGray: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]  # type: ignore[assignment]
+    """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
+    canary release is active.
+    """
+    AbortGray: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]  # type: ignore[assignment]
+    """Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
+    no canary release is active.
+    """
+    ListGrays: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigListGraysRequest, _config_pb2.ConfigListGraysResponse]  # type: ignore[assignment]
+    """Lists the active canary releases."""
+    Receipts: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigReceiptsRequest, _config_pb2.ConfigReceiptsResponse]  # type: ignore[assignment]
+    """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
+    lists those that did not respond or are behind. Every other member has applied everything that was published before
+    the request.
+    """
+    Subscribe: _aio.StreamStreamMultiCallable[_config_pb2.ConfigSubscribeRequest, _config_pb2.ConfigSubscribeResponse]  # type: ignore[assignment]
+    """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
+    in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
+    """
+    Acknowledge: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigAcknowledgeRequest, _config_pb2.ConfigAcknowledgeResponse]  # type: ignore[assignment]
+    """Acknowledges or rejects a version for a subscriber that cannot write to its stream, as with the JSON API. Any member
+    accepts the call. Fails with INVALID_ARGUMENT unless a stream of the same principal and instance id has the entry.
+    """
+    RotateKey: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigRotateKeyRequest, _config_pb2.ConfigRotateKeyResponse]  # type: ignore[assignment]
+    """Encrypts the data keys of secret entries with the first master key in the member's key file, and adds a data key for
+    later versions. Fails with NOT_READY if a member that responds lacks that master key. Needs MANAGE on the cluster.
+    """
+
+class ConfigServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Publish(
         self,
-        request: store_client.v1.config_pb2.ConfigPublishRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigPublishResponse:
+        request: _config_pb2.ConfigPublishRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigPublishResponse, _abc.Awaitable[_config_pb2.ConfigPublishResponse]]:
         """Publishes one or more entries atomically, at one revision.
 
         Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
         if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
         FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.config_pb2.ConfigGetRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigGetResponse:
+        request: _config_pb2.ConfigGetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigGetResponse, _abc.Awaitable[_config_pb2.ConfigGetResponse]]:
         """Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
         NOT_FOUND/VERSION_NOT_FOUND if the requested version never existed or is no longer retained. The content of a secret
         version needs the action REVEAL, also through a placeholder, and the read is audited.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def List(
         self,
-        request: store_client.v1.config_pb2.ConfigListRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigListResponse:
+        request: _config_pb2.ConfigListRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigListResponse, _abc.Awaitable[_config_pb2.ConfigListResponse]]:
         """Lists entries, sorted by group and name."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Browse(
         self,
-        request: store_client.v1.config_pb2.ConfigBrowseRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigBrowseResponse:
+        request: _config_pb2.ConfigBrowseRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigBrowseResponse, _abc.Awaitable[_config_pb2.ConfigBrowseResponse]]:
         """Lists the groups and entries that the caller may read, with their canary releases. Unlike List, it leaves out the
         other entries instead of failing, and it includes entries that have only a canary version.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Validate(
         self,
-        request: store_client.v1.config_pb2.ConfigValidateRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigValidateResponse:
+        request: _config_pb2.ConfigValidateRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigValidateResponse, _abc.Awaitable[_config_pb2.ConfigValidateResponse]]:
         """Checks a draft against its format, its schemas and the rules of its group, and returns the problems with their
         positions. It is meant for editors: it changes nothing, and ignores version conflicts and canary releases. Needs
         read and write permission on the entry.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def References(
         self,
-        request: store_client.v1.config_pb2.ConfigReferencesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigReferencesResponse:
+        request: _config_pb2.ConfigReferencesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigReferencesResponse, _abc.Awaitable[_config_pb2.ConfigReferencesResponse]]:
         """Lists the entries that an entry uses, through placeholders and Spring imports, and those that use it. The entry need
         not exist. Needs read permission on it.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Search(
         self,
-        request: store_client.v1.config_pb2.ConfigSearchRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigSearchResponse:
+        request: _config_pb2.ConfigSearchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigSearchResponse, _abc.Awaitable[_config_pb2.ConfigSearchResponse]]:
         """Searches the content of the newest versions."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Delete(
         self,
-        request: store_client.v1.config_pb2.ConfigDeleteRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigDeleteResponse:
+        request: _config_pb2.ConfigDeleteRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigDeleteResponse, _abc.Awaitable[_config_pb2.ConfigDeleteResponse]]:
         """Deletes entries atomically, at one revision. Their versions stay readable by number as long as they are retained."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Purge(
         self,
-        request: store_client.v1.config_pb2.ConfigPurgeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigPurgeResponse:
+        request: _config_pb2.ConfigPurgeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigPurgeResponse, _abc.Awaitable[_config_pb2.ConfigPurgeResponse]]:
         """Removes a deleted entry with its versions, its own schema and its own retention policy. Needs MANAGE on the entry.
         Fails with INVALID_ARGUMENT if the entry is not deleted, and with NOT_FOUND/CONFIG_NOT_FOUND if nothing is left of it.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def History(
         self,
-        request: store_client.v1.config_pb2.ConfigHistoryRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigHistoryResponse:
+        request: _config_pb2.ConfigHistoryRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigHistoryResponse, _abc.Awaitable[_config_pb2.ConfigHistoryResponse]]:
         """Lists the retained versions of an entry, newest first. Fails with NOT_FOUND/CONFIG_NOT_FOUND if the entry never
         existed, or was purged.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Diff(
         self,
-        request: store_client.v1.config_pb2.ConfigDiffRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigDiffResponse:
+        request: _config_pb2.ConfigDiffRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigDiffResponse, _abc.Awaitable[_config_pb2.ConfigDiffResponse]]:
         """Compares two versions, or a version with a given content, line by line."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Rollback(
         self,
-        request: store_client.v1.config_pb2.ConfigRollbackRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigPublishResponse:
+        request: _config_pb2.ConfigRollbackRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigPublishResponse, _abc.Awaitable[_config_pb2.ConfigPublishResponse]]:
         """Publishes the content of an old version as a new version. Fails with NOT_FOUND/VERSION_NOT_FOUND if the old version
         is no longer retained. Other errors are those of Publish.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def SetRetention(
         self,
-        request: store_client.v1.config_pb2.ConfigSetRetentionRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigSetRetentionResponse:
+        request: _config_pb2.ConfigSetRetentionRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigSetRetentionResponse, _abc.Awaitable[_config_pb2.ConfigSetRetentionResponse]]:
         """Sets how many versions of an entry, or of a group's entries, are retained and for how long. The setting takes
         effect when an entry is next published, or when the leader next checks it.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Plan(
         self,
-        request: store_client.v1.config_pb2.ConfigPlanRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigPlanResponse:
+        request: _config_pb2.ConfigPlanRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigPlanResponse, _abc.Awaitable[_config_pb2.ConfigPlanResponse]]:
         """Compares a source with the namespace, validates the resulting state, and returns the changes in steps for Apply. It
         changes nothing. Needs READ on the selected groups, and unless `mode` says otherwise the permissions of the writes.
 
         Repeat the request while the response has `missing_part`, `pending` or `more`. Any member accepts each call.
         Errors: those of Apply; RESULT_TOO_LARGE if the source exceeds the member's memory for plans.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Apply(
         self,
-        request: store_client.v1.config_pb2.ConfigApplyRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigApplyResponse:
+        request: _config_pb2.ConfigApplyRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigApplyResponse, _abc.Awaitable[_config_pb2.ConfigApplyResponse]]:
         """Changes schemas, publishes entries and deletes entries atomically, at one revision. It validates the resulting state.
 
         Errors: those of Publish, Delete and SetSchema; FAILED_PRECONDITION/PLACEHOLDER_UNRESOLVED if the change leaves an
         entry with a broken reference.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def SetSchema(
         self,
-        request: store_client.v1.config_pb2.ConfigSetSchemaRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigSetSchemaResponse:
+        request: _config_pb2.ConfigSetSchemaRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigSetSchemaResponse, _abc.Awaitable[_config_pb2.ConfigSetSchemaResponse]]:
         """Attaches a JSON Schema to an entry or to all entries of a group. Fails with INVALID_ARGUMENT/SCHEMA_MALFORMED if
         the schema is invalid. Unless forced, fails with FAILED_PRECONDITION/SCHEMA_VIOLATED if existing content violates
         it.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DeleteSchema(
         self,
-        request: store_client.v1.config_pb2.ConfigDeleteSchemaRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigDeleteSchemaResponse:
+        request: _config_pb2.ConfigDeleteSchemaRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigDeleteSchemaResponse, _abc.Awaitable[_config_pb2.ConfigDeleteSchemaResponse]]:
         """Detaches a schema. NOT_FOUND/SCHEMA_NOT_FOUND if there is none."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListSchemas(
         self,
-        request: store_client.v1.config_pb2.ConfigListSchemasRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigListSchemasResponse:
+        request: _config_pb2.ConfigListSchemasRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigListSchemasResponse, _abc.Awaitable[_config_pb2.ConfigListSchemasResponse]]:
         """Lists schemas."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def StartGray(
         self,
-        request: store_client.v1.config_pb2.ConfigStartGrayRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigGrayResponse:
+        request: _config_pb2.ConfigStartGrayRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigGrayResponse, _abc.Awaitable[_config_pb2.ConfigGrayResponse]]:
         """Starts a canary release. The content gets its own version number, and the instances that the rule selects see it
         instead of the newest version. If a canary release is already active, replaces its content or its rule.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def PromoteGray(
         self,
-        request: store_client.v1.config_pb2.ConfigEndGrayRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigGrayResponse:
+        request: _config_pb2.ConfigEndGrayRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigGrayResponse, _abc.Awaitable[_config_pb2.ConfigGrayResponse]]:
         """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
         canary release is active.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def AbortGray(
         self,
-        request: store_client.v1.config_pb2.ConfigEndGrayRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigGrayResponse:
+        request: _config_pb2.ConfigEndGrayRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigGrayResponse, _abc.Awaitable[_config_pb2.ConfigGrayResponse]]:
         """Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
         no canary release is active.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListGrays(
         self,
-        request: store_client.v1.config_pb2.ConfigListGraysRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigListGraysResponse:
+        request: _config_pb2.ConfigListGraysRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigListGraysResponse, _abc.Awaitable[_config_pb2.ConfigListGraysResponse]]:
         """Lists the active canary releases."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Receipts(
         self,
-        request: store_client.v1.config_pb2.ConfigReceiptsRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigReceiptsResponse:
+        request: _config_pb2.ConfigReceiptsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigReceiptsResponse, _abc.Awaitable[_config_pb2.ConfigReceiptsResponse]]:
         """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
         lists those that did not respond or are behind. Every other member has applied everything that was published before
         the request.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Subscribe(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.config_pb2.ConfigSubscribeRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.config_pb2.ConfigSubscribeResponse]:
+        request_iterator: _MaybeAsyncIterator[_config_pb2.ConfigSubscribeRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_config_pb2.ConfigSubscribeResponse], _abc.AsyncIterator[_config_pb2.ConfigSubscribeResponse]]:
         """Subscribes to entries. The stream sends the current versions, an end-of-snapshot marker, and then every new version
         in order, without gaps or duplicates. ConfigSubscription.resolve describes subscriptions that resolve placeholders.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Acknowledge(
         self,
-        request: store_client.v1.config_pb2.ConfigAcknowledgeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigAcknowledgeResponse:
+        request: _config_pb2.ConfigAcknowledgeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigAcknowledgeResponse, _abc.Awaitable[_config_pb2.ConfigAcknowledgeResponse]]:
         """Acknowledges or rejects a version for a subscriber that cannot write to its stream, as with the JSON API. Any member
         accepts the call. Fails with INVALID_ARGUMENT unless a stream of the same principal and instance id has the entry.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RotateKey(
         self,
-        request: store_client.v1.config_pb2.ConfigRotateKeyRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.config_pb2.ConfigRotateKeyResponse:
+        request: _config_pb2.ConfigRotateKeyRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigRotateKeyResponse, _abc.Awaitable[_config_pb2.ConfigRotateKeyResponse]]:
         """Encrypts the data keys of secret entries with the first master key in the member's key file, and adds a data key for
         later versions. Fails with NOT_READY if a member that responds lacks that master key. Needs MANAGE on the cluster.
         """
 
-def add_ConfigServicer_to_server(servicer: ConfigServicer, server: grpc.Server) -> None: ...
+def add_ConfigServicer_to_server(servicer: ConfigServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -16,29 +16,30 @@ service "/nodes", whose `node` is the node's name in lower case and whose `id` i
 While a service fails over (see ServicePolicy), Resolve and watches also return the healthy instances of the target. Their node
 begins with the target's name and a slash. They cannot be changed through this service.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _HealthStatus:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _HealthStatusEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_HealthStatus.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _HealthStatusEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_HealthStatus.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     HEALTH_STATUS_UNSPECIFIED: _HealthStatus.ValueType  # 0
     """Not set."""
     HEALTH_STATUS_PASSING: _HealthStatus.ValueType  # 1
@@ -59,14 +60,14 @@ HEALTH_STATUS_WARNING: HealthStatus.ValueType  # 2
 """Degraded, but still serving."""
 HEALTH_STATUS_CRITICAL: HealthStatus.ValueType  # 3
 """Unhealthy, and not serving."""
-global___HealthStatus = HealthStatus
+Global___HealthStatus: _TypeAlias = HealthStatus  # noqa: Y015
 
 class _Balancing:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _BalancingEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_Balancing.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _BalancingEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Balancing.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     BALANCING_UNSPECIFIED: _Balancing.ValueType  # 0
     """The caller chooses; the default is round robin."""
     BALANCING_ROUND_ROBIN: _Balancing.ValueType  # 1
@@ -95,14 +96,14 @@ BALANCING_PEAK_EWMA: Balancing.ValueType  # 5
 """Power of two choices: of two random instances, the one with the lower expected latency."""
 BALANCING_CONSISTENT_HASH: Balancing.ValueType  # 6
 """Consistent hashing on a key of the request, with bounded load per instance."""
-global___Balancing = Balancing
+Global___Balancing: _TypeAlias = Balancing  # noqa: Y015
 
 class _HeartbeatOutcome:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _HeartbeatOutcomeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_HeartbeatOutcome.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _HeartbeatOutcomeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_HeartbeatOutcome.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     HEARTBEAT_OUTCOME_ALIVE: _HeartbeatOutcome.ValueType  # 0
     """The instance is alive, and its time to live has been renewed."""
     HEARTBEAT_OUTCOME_REVIVED: _HeartbeatOutcome.ValueType  # 1
@@ -131,23 +132,23 @@ HEARTBEAT_OUTCOME_REPLACED: HeartbeatOutcome.ValueType  # 4
 """Another process has since registered the instance, so this heartbeat is ignored. Returned only if the InstanceRef
 has a registration id.
 """
-global___HeartbeatOutcome = HeartbeatOutcome
+Global___HeartbeatOutcome: _TypeAlias = HeartbeatOutcome  # noqa: Y015
 
-@typing_extensions.final
-class InstanceRef(google.protobuf.message.Message):
+@_typing.final
+class InstanceRef(_message.Message):
     """Identifies one instance within a namespace."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    NODE_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    REGISTRATION_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    node: builtins.str
+    SERVICE_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    node: _builtins.str
     """The host name, or any other value that distinguishes instances with the same id."""
-    id: builtins.str
-    registration: builtins.str
+    id: _builtins.str
+    registration: _builtins.str
     """The registration id that was passed in RegisterRequest, 0 to 128 characters. If set, the request affects the
     instance only while it belongs to that registration, and not after another process has registered it. Empty matches
     any registration.
@@ -155,1595 +156,1824 @@ class InstanceRef(google.protobuf.message.Message):
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        node: builtins.str = ...,
-        id: builtins.str = ...,
-        registration: builtins.str = ...,
+        service: _builtins.str = ...,
+        node: _builtins.str = ...,
+        id: _builtins.str = ...,
+        registration: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["id", b"id", "node", b"node", "registration", b"registration", "service", b"service"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "node", b"node", "registration", b"registration", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___InstanceRef = InstanceRef
+Global___InstanceRef: _TypeAlias = InstanceRef  # noqa: Y015
 
-@typing_extensions.final
-class Instance(google.protobuf.message.Message):
+@_typing.final
+class Instance(_message.Message):
     """A service instance as it is registered. At most 64 KiB encoded."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class MetadataEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class MetadataEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    @typing_extensions.final
-    class AdapterFieldsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class AdapterFieldsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    NODE_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    ADDRESS_FIELD_NUMBER: builtins.int
-    PORTS_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    WEIGHT_FIELD_NUMBER: builtins.int
-    TAGS_FIELD_NUMBER: builtins.int
-    METADATA_FIELD_NUMBER: builtins.int
-    DRAINING_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    DEREGISTER_AFTER_MS_FIELD_NUMBER: builtins.int
-    CHECKS_FIELD_NUMBER: builtins.int
-    ADAPTER_FIELDS_FIELD_NUMBER: builtins.int
-    HOST_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    node: builtins.str
-    id: builtins.str
-    address: builtins.str
+    SERVICE_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    PORTS_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    TAGS_FIELD_NUMBER: _builtins.int
+    METADATA_FIELD_NUMBER: _builtins.int
+    DRAINING_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    DEREGISTER_AFTER_MS_FIELD_NUMBER: _builtins.int
+    CHECKS_FIELD_NUMBER: _builtins.int
+    ADAPTER_FIELDS_FIELD_NUMBER: _builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    node: _builtins.str
+    id: _builtins.str
+    address: _builtins.str
     """Host name or IP address, 1 to 253 characters without spaces or control characters."""
-    @property
-    def ports(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Port]:
-        """0 to 16 ports with distinct names. The first one is the default port."""
-    version: builtins.str
+    version: _builtins.str
     """0 to 128 characters."""
-    zone: builtins.str
+    zone: _builtins.str
     """Where the instance runs; empty means unknown."""
-    region: builtins.str
-    weight: builtins.int
+    region: _builtins.str
+    weight: _builtins.int
     """Load-balancing weight relative to other instances, 1 to 6,553,500; 0 means 100."""
-    @property
-    def tags(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """0 to 1,024 different tags of 1 to 4,096 characters without control characters."""
-    @property
-    def metadata(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """0 to 256 entries; names of 1 to 128, values of 0 to 4,096 characters."""
-    draining: builtins.bool
+    draining: _builtins.bool
     """A draining instance gets no new traffic: Resolve omits it by default."""
-    ttl_ms: builtins.int
+    ttl_ms: _builtins.int
     """For an ephemeral instance, the time without a heartbeat after which it becomes critical: 1,000 ms to 86,400,000 ms
     (a day), or up to 365 days for an instance with adapter fields. 0 means a persistent instance, which needs no
     heartbeats.
     """
-    deregister_after_ms: builtins.int
+    deregister_after_ms: _builtins.int
     """The instance is removed after it has been continuously critical for this long, 1,000 ms to 30 days; 0 means never.
     If absent, an ephemeral instance is removed after 60 s without a heartbeat, and a persistent one is never removed.
 
     Removal is never early. It can be delayed by the service's protection (see ServicePolicy), by the rate limit on
     removals, and by a leader change, which restarts the timer.
     """
-    @property
-    def checks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Check]:
+    host: _builtins.str
+    """The node whose record applies to the instance, in any letter case. Empty means `node`."""
+    @_builtins.property
+    def ports(self) -> _containers.RepeatedCompositeFieldContainer[Global___Port]:
+        """0 to 16 ports with distinct names. The first one is the default port."""
+
+    @_builtins.property
+    def tags(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """0 to 1,024 different tags of 1 to 4,096 characters without control characters."""
+
+    @_builtins.property
+    def metadata(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """0 to 256 entries; names of 1 to 128, values of 0 to 4,096 characters."""
+
+    @_builtins.property
+    def checks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Check]:
         """0 to 64 checks with different names."""
-    @property
-    def adapter_fields(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
+
+    @_builtins.property
+    def adapter_fields(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
         """Fields that a protocol adapter stores for its own clients, named like "consul.weights". Store does not interpret
         them. 0 to 256 entries; names of 1 to 128 characters, values of any string.
         """
-    host: builtins.str
-    """The node whose record applies to the instance, in any letter case. Empty means `node`."""
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        node: builtins.str = ...,
-        id: builtins.str = ...,
-        address: builtins.str = ...,
-        ports: collections.abc.Iterable[global___Port] | None = ...,
-        version: builtins.str = ...,
-        zone: builtins.str = ...,
-        region: builtins.str = ...,
-        weight: builtins.int = ...,
-        tags: collections.abc.Iterable[builtins.str] | None = ...,
-        metadata: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        draining: builtins.bool = ...,
-        ttl_ms: builtins.int = ...,
-        deregister_after_ms: builtins.int | None = ...,
-        checks: collections.abc.Iterable[global___Check] | None = ...,
-        adapter_fields: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        host: builtins.str = ...,
+        service: _builtins.str = ...,
+        node: _builtins.str = ...,
+        id: _builtins.str = ...,
+        address: _builtins.str = ...,
+        ports: _abc.Iterable[Global___Port] | None = ...,
+        version: _builtins.str = ...,
+        zone: _builtins.str = ...,
+        region: _builtins.str = ...,
+        weight: _builtins.int = ...,
+        tags: _abc.Iterable[_builtins.str] | None = ...,
+        metadata: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        draining: _builtins.bool = ...,
+        ttl_ms: _builtins.int = ...,
+        deregister_after_ms: _builtins.int | None = ...,
+        checks: _abc.Iterable[Global___Check] | None = ...,
+        adapter_fields: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        host: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_deregister_after_ms", b"_deregister_after_ms", "deregister_after_ms", b"deregister_after_ms"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_deregister_after_ms", b"_deregister_after_ms", "adapter_fields", b"adapter_fields", "address", b"address", "checks", b"checks", "deregister_after_ms", b"deregister_after_ms", "draining", b"draining", "host", b"host", "id", b"id", "metadata", b"metadata", "node", b"node", "ports", b"ports", "region", b"region", "service", b"service", "tags", b"tags", "ttl_ms", b"ttl_ms", "version", b"version", "weight", b"weight", "zone", b"zone"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_deregister_after_ms", b"_deregister_after_ms"]) -> typing_extensions.Literal["deregister_after_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_deregister_after_ms", b"_deregister_after_ms", "deregister_after_ms", b"deregister_after_ms"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_deregister_after_ms", b"_deregister_after_ms", "adapter_fields", b"adapter_fields", "address", b"address", "checks", b"checks", "deregister_after_ms", b"deregister_after_ms", "draining", b"draining", "host", b"host", "id", b"id", "metadata", b"metadata", "node", b"node", "ports", b"ports", "region", b"region", "service", b"service", "tags", b"tags", "ttl_ms", b"ttl_ms", "version", b"version", "weight", b"weight", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__deregister_after_ms: _TypeAlias = _typing.Literal["deregister_after_ms"]  # noqa: Y015
+    _WhichOneofArgType__deregister_after_ms: _TypeAlias = _typing.Literal["_deregister_after_ms", b"_deregister_after_ms"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__deregister_after_ms) -> _WhichOneofReturnType__deregister_after_ms | None: ...
 
-global___Instance = Instance
+Global___Instance: _TypeAlias = Instance  # noqa: Y015
 
-@typing_extensions.final
-class Port(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class Port(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    NUMBER_FIELD_NUMBER: builtins.int
-    PROTOCOL_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    NUMBER_FIELD_NUMBER: _builtins.int
+    PROTOCOL_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """Unique within the instance; may be empty if it is the only port."""
-    number: builtins.int
+    number: _builtins.int
     """1 to 65535."""
-    protocol: builtins.str
+    protocol: _builtins.str
     """Such as "http", "grpc", "tcp": 0 to 32 characters of a-z, 0-9, '+', '-' and '.'."""
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        number: builtins.int = ...,
-        protocol: builtins.str = ...,
+        name: _builtins.str = ...,
+        number: _builtins.int = ...,
+        protocol: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "number", b"number", "protocol", b"protocol"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "number", b"number", "protocol", b"protocol"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Port = Port
+Global___Port: _TypeAlias = Port  # noqa: Y015
 
-@typing_extensions.final
-class Check(google.protobuf.message.Message):
+@_typing.final
+class Check(_message.Message):
     """A health check. An instance has the worst status of its checks."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class AdapterFieldsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class AdapterFieldsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAME_FIELD_NUMBER: builtins.int
-    REPORTED_FIELD_NUMBER: builtins.int
-    HTTP_FIELD_NUMBER: builtins.int
-    TCP_FIELD_NUMBER: builtins.int
-    GRPC_FIELD_NUMBER: builtins.int
-    ALIAS_FIELD_NUMBER: builtins.int
-    INITIAL_FIELD_NUMBER: builtins.int
-    SUCCESSES_FIELD_NUMBER: builtins.int
-    FAILURES_FIELD_NUMBER: builtins.int
-    INTERVAL_MS_FIELD_NUMBER: builtins.int
-    TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    PORT_NUMBER_FIELD_NUMBER: builtins.int
-    TLS_FIELD_NUMBER: builtins.int
-    WARNING_FAILURES_FIELD_NUMBER: builtins.int
-    DEREGISTER_AFTER_MS_FIELD_NUMBER: builtins.int
-    ADAPTER_FIELDS_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    REPORTED_FIELD_NUMBER: _builtins.int
+    HTTP_FIELD_NUMBER: _builtins.int
+    TCP_FIELD_NUMBER: _builtins.int
+    GRPC_FIELD_NUMBER: _builtins.int
+    ALIAS_FIELD_NUMBER: _builtins.int
+    INITIAL_FIELD_NUMBER: _builtins.int
+    SUCCESSES_FIELD_NUMBER: _builtins.int
+    FAILURES_FIELD_NUMBER: _builtins.int
+    INTERVAL_MS_FIELD_NUMBER: _builtins.int
+    TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    PORT_NUMBER_FIELD_NUMBER: _builtins.int
+    TLS_FIELD_NUMBER: _builtins.int
+    WARNING_FAILURES_FIELD_NUMBER: _builtins.int
+    DEREGISTER_AFTER_MS_FIELD_NUMBER: _builtins.int
+    ADAPTER_FIELDS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """The name "heartbeat" is reserved for the implicit check of every ephemeral instance."""
-    @property
-    def reported(self) -> global___ReportedCheck:
-        """The instance's owner reports the status with UpdateCheck."""
-    @property
-    def http(self) -> global___HttpCheck:
-        """Active checks, which members run. They require the setting `checks.enabled`, and an address within
-        `checks.allowed`.
-        """
-    @property
-    def tcp(self) -> global___TcpCheck: ...
-    @property
-    def grpc(self) -> global___GrpcCheck: ...
-    @property
-    def alias(self) -> global___AliasCheck:
-        """The leader copies the status of another instance or node."""
-    initial: global___HealthStatus.ValueType
+    initial: Global___HealthStatus.ValueType
     """Status until the first result; if not set, critical."""
-    successes: builtins.int
+    successes: _builtins.int
     """Consecutive successes after which the status becomes passing, 0 to 100; 0 means 1."""
-    failures: builtins.int
+    failures: _builtins.int
     """Consecutive failures after which the status becomes critical, 0 to 100; 0 means 1."""
-    interval_ms: builtins.int
+    interval_ms: _builtins.int
     """Interval of an active check, 1,000 ms to 30 days; 0 means 10,000 ms."""
-    timeout_ms: builtins.int
+    timeout_ms: _builtins.int
     """Timeout of one probe, 100 ms to an hour; 0 means the shorter of 5,000 ms and the interval."""
-    port_number: builtins.int
+    port_number: _builtins.int
     """Port that an active check connects to, 1 to 65535, in place of a named port of the instance; 0 means the named one."""
-    @property
-    def tls(self) -> global___CheckTls:
-        """If present, an active check uses TLS."""
-    warning_failures: builtins.int
+    warning_failures: _builtins.int
     """Consecutive failures after which the status becomes warning, 0 to 100; 0 means that it goes straight to critical."""
-    deregister_after_ms: builtins.int
+    deregister_after_ms: _builtins.int
     """The instance is removed after this check has been critical without interruption for this long, 1,000 ms to 30 days;
     0 means never. The removal can be late for the same reasons as with Instance.deregister_after_ms.
     """
-    @property
-    def adapter_fields(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
+    @_builtins.property
+    def reported(self) -> Global___ReportedCheck:
+        """The instance's owner reports the status with UpdateCheck."""
+
+    @_builtins.property
+    def http(self) -> Global___HttpCheck:
+        """Active checks, which members run. They require the setting `checks.enabled`, and an address within
+        `checks.allowed`.
+        """
+
+    @_builtins.property
+    def tcp(self) -> Global___TcpCheck: ...
+    @_builtins.property
+    def grpc(self) -> Global___GrpcCheck: ...
+    @_builtins.property
+    def alias(self) -> Global___AliasCheck:
+        """The leader copies the status of another instance or node."""
+
+    @_builtins.property
+    def tls(self) -> Global___CheckTls:
+        """If present, an active check uses TLS."""
+
+    @_builtins.property
+    def adapter_fields(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
         """As in Instance."""
+
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        reported: global___ReportedCheck | None = ...,
-        http: global___HttpCheck | None = ...,
-        tcp: global___TcpCheck | None = ...,
-        grpc: global___GrpcCheck | None = ...,
-        alias: global___AliasCheck | None = ...,
-        initial: global___HealthStatus.ValueType = ...,
-        successes: builtins.int = ...,
-        failures: builtins.int = ...,
-        interval_ms: builtins.int = ...,
-        timeout_ms: builtins.int = ...,
-        port_number: builtins.int = ...,
-        tls: global___CheckTls | None = ...,
-        warning_failures: builtins.int = ...,
-        deregister_after_ms: builtins.int = ...,
-        adapter_fields: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
+        name: _builtins.str = ...,
+        reported: Global___ReportedCheck | None = ...,
+        http: Global___HttpCheck | None = ...,
+        tcp: Global___TcpCheck | None = ...,
+        grpc: Global___GrpcCheck | None = ...,
+        alias: Global___AliasCheck | None = ...,
+        initial: Global___HealthStatus.ValueType = ...,
+        successes: _builtins.int = ...,
+        failures: _builtins.int = ...,
+        interval_ms: _builtins.int = ...,
+        timeout_ms: _builtins.int = ...,
+        port_number: _builtins.int = ...,
+        tls: Global___CheckTls | None = ...,
+        warning_failures: _builtins.int = ...,
+        deregister_after_ms: _builtins.int = ...,
+        adapter_fields: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["alias", b"alias", "grpc", b"grpc", "http", b"http", "kind", b"kind", "reported", b"reported", "tcp", b"tcp", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["adapter_fields", b"adapter_fields", "alias", b"alias", "deregister_after_ms", b"deregister_after_ms", "failures", b"failures", "grpc", b"grpc", "http", b"http", "initial", b"initial", "interval_ms", b"interval_ms", "kind", b"kind", "name", b"name", "port_number", b"port_number", "reported", b"reported", "successes", b"successes", "tcp", b"tcp", "timeout_ms", b"timeout_ms", "tls", b"tls", "warning_failures", b"warning_failures"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["kind", b"kind"]) -> typing_extensions.Literal["reported", "http", "tcp", "grpc", "alias"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alias", b"alias", "grpc", b"grpc", "http", b"http", "kind", b"kind", "reported", b"reported", "tcp", b"tcp", "tls", b"tls"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adapter_fields", b"adapter_fields", "alias", b"alias", "deregister_after_ms", b"deregister_after_ms", "failures", b"failures", "grpc", b"grpc", "http", b"http", "initial", b"initial", "interval_ms", b"interval_ms", "kind", b"kind", "name", b"name", "port_number", b"port_number", "reported", b"reported", "successes", b"successes", "tcp", b"tcp", "timeout_ms", b"timeout_ms", "tls", b"tls", "warning_failures", b"warning_failures"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_kind: _TypeAlias = _typing.Literal["reported", "http", "tcp", "grpc", "alias"]  # noqa: Y015
+    _WhichOneofArgType_kind: _TypeAlias = _typing.Literal["kind", b"kind"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_kind) -> _WhichOneofReturnType_kind | None: ...
 
-global___Check = Check
+Global___Check: _TypeAlias = Check  # noqa: Y015
 
-@typing_extensions.final
-class ReportedCheck(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReportedCheck(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    TTL_MS_FIELD_NUMBER: builtins.int
-    ttl_ms: builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    ttl_ms: _builtins.int
     """The check becomes critical when no report has arrived for this long, 1,000 ms to 365 days; 0 means never. Each
     report and each registration restarts the timer, but only a report revives an expired check.
     """
     def __init__(
         self,
         *,
-        ttl_ms: builtins.int = ...,
+        ttl_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReportedCheck = ReportedCheck
+Global___ReportedCheck: _TypeAlias = ReportedCheck  # noqa: Y015
 
-@typing_extensions.final
-class CheckTls(google.protobuf.message.Message):
+@_typing.final
+class CheckTls(_message.Message):
     """TLS options of an active check. The certificate is verified against the trust store of the member's JVM."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SKIP_VERIFY_FIELD_NUMBER: builtins.int
-    SERVER_NAME_FIELD_NUMBER: builtins.int
-    skip_verify: builtins.bool
+    SKIP_VERIFY_FIELD_NUMBER: _builtins.int
+    SERVER_NAME_FIELD_NUMBER: _builtins.int
+    skip_verify: _builtins.bool
     """Accepts any certificate."""
-    server_name: builtins.str
+    server_name: _builtins.str
     """Name that is sent as SNI and that the certificate must have; empty means the address of the instance."""
     def __init__(
         self,
         *,
-        skip_verify: builtins.bool = ...,
-        server_name: builtins.str = ...,
+        skip_verify: _builtins.bool = ...,
+        server_name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["server_name", b"server_name", "skip_verify", b"skip_verify"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["server_name", b"server_name", "skip_verify", b"skip_verify"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CheckTls = CheckTls
+Global___CheckTls: _TypeAlias = CheckTls  # noqa: Y015
 
-@typing_extensions.final
-class AliasCheck(google.protobuf.message.Message):
+@_typing.final
+class AliasCheck(_message.Message):
     """Has the worst status among the checks of another instance and of that instance's node; passes if there are none."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HOST_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    host: builtins.str
+    HOST_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    host: _builtins.str
     """Node of the other instance; empty means the node of this one."""
-    id: builtins.str
+    id: _builtins.str
     """Id of the other instance; empty means the node alone."""
-    service: builtins.str
+    service: _builtins.str
     """Service of the other instance, which the registering caller must be allowed to read. Empty means any service, and needs
     the permission to read all of them.
     """
     def __init__(
         self,
         *,
-        host: builtins.str = ...,
-        id: builtins.str = ...,
-        service: builtins.str = ...,
+        host: _builtins.str = ...,
+        id: _builtins.str = ...,
+        service: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["host", b"host", "id", b"id", "service", b"service"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["host", b"host", "id", b"id", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AliasCheck = AliasCheck
+Global___AliasCheck: _TypeAlias = AliasCheck  # noqa: Y015
 
-@typing_extensions.final
-class HttpHeader(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class HttpHeader(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    value: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    value: _builtins.str
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        value: builtins.str = ...,
+        name: _builtins.str = ...,
+        value: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "value", b"value"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "value", b"value"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___HttpHeader = HttpHeader
+Global___HttpHeader: _TypeAlias = HttpHeader  # noqa: Y015
 
-@typing_extensions.final
-class HttpCheck(google.protobuf.message.Message):
+@_typing.final
+class HttpCheck(_message.Message):
     """An HTTP/1.1 check. Status 2xx is passing, 429 is warning, and anything else is a failure."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PORT_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    METHOD_FIELD_NUMBER: builtins.int
-    HEADERS_FIELD_NUMBER: builtins.int
-    BODY_FIELD_NUMBER: builtins.int
-    FOLLOW_REDIRECTS_FIELD_NUMBER: builtins.int
-    REDIRECT_TLS_FIELD_NUMBER: builtins.int
-    port: builtins.str
+    PORT_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    METHOD_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    BODY_FIELD_NUMBER: _builtins.int
+    FOLLOW_REDIRECTS_FIELD_NUMBER: _builtins.int
+    REDIRECT_TLS_FIELD_NUMBER: _builtins.int
+    port: _builtins.str
     """Name of a port of the instance; empty means its first port."""
-    path: builtins.str
+    path: _builtins.str
     """Path with query, starting with '/', at most 1,024 printable ASCII characters; empty means "/"."""
-    method: builtins.str
+    method: _builtins.str
     """Empty means GET."""
-    @property
-    def headers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___HttpHeader]:
-        """0 to 64 headers. Their values and the body may be secrets, so Resolve and watches return them empty."""
-    body: builtins.str
-    follow_redirects: builtins.bool
+    body: _builtins.str
+    follow_redirects: _builtins.bool
     """Follows up to 10 redirects, on the address of the instance only."""
-    @property
-    def redirect_tls(self) -> global___CheckTls:
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[Global___HttpHeader]:
+        """0 to 64 headers. Their values and the body may be secrets, so Resolve and watches return them empty."""
+
+    @_builtins.property
+    def redirect_tls(self) -> Global___CheckTls:
         """Options for a redirect to HTTPS, if the check itself does not use TLS."""
+
     def __init__(
         self,
         *,
-        port: builtins.str = ...,
-        path: builtins.str = ...,
-        method: builtins.str = ...,
-        headers: collections.abc.Iterable[global___HttpHeader] | None = ...,
-        body: builtins.str = ...,
-        follow_redirects: builtins.bool = ...,
-        redirect_tls: global___CheckTls | None = ...,
+        port: _builtins.str = ...,
+        path: _builtins.str = ...,
+        method: _builtins.str = ...,
+        headers: _abc.Iterable[Global___HttpHeader] | None = ...,
+        body: _builtins.str = ...,
+        follow_redirects: _builtins.bool = ...,
+        redirect_tls: Global___CheckTls | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["redirect_tls", b"redirect_tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["body", b"body", "follow_redirects", b"follow_redirects", "headers", b"headers", "method", b"method", "path", b"path", "port", b"port", "redirect_tls", b"redirect_tls"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["redirect_tls", b"redirect_tls"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["body", b"body", "follow_redirects", b"follow_redirects", "headers", b"headers", "method", b"method", "path", b"path", "port", b"port", "redirect_tls", b"redirect_tls"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___HttpCheck = HttpCheck
+Global___HttpCheck: _TypeAlias = HttpCheck  # noqa: Y015
 
-@typing_extensions.final
-class TcpCheck(google.protobuf.message.Message):
+@_typing.final
+class TcpCheck(_message.Message):
     """Passes if a connection is accepted."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PORT_FIELD_NUMBER: builtins.int
-    port: builtins.str
+    PORT_FIELD_NUMBER: _builtins.int
+    port: _builtins.str
     """Name of a port of the instance; empty means its first port."""
     def __init__(
         self,
         *,
-        port: builtins.str = ...,
+        port: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["port", b"port"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["port", b"port"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TcpCheck = TcpCheck
+Global___TcpCheck: _TypeAlias = TcpCheck  # noqa: Y015
 
-@typing_extensions.final
-class GrpcCheck(google.protobuf.message.Message):
+@_typing.final
+class GrpcCheck(_message.Message):
     """Calls grpc.health.v1.Health/Check, and passes on SERVING."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PORT_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    port: builtins.str
+    PORT_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    port: _builtins.str
     """Name of a port of the instance; empty means its first port."""
-    service: builtins.str
+    service: _builtins.str
     """The gRPC service to check, at most 256 characters; empty means the server as a whole."""
     def __init__(
         self,
         *,
-        port: builtins.str = ...,
-        service: builtins.str = ...,
+        port: _builtins.str = ...,
+        service: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["port", b"port", "service", b"service"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["port", b"port", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GrpcCheck = GrpcCheck
+Global___GrpcCheck: _TypeAlias = GrpcCheck  # noqa: Y015
 
-@typing_extensions.final
-class CheckState(google.protobuf.message.Message):
+@_typing.final
+class CheckState(_message.Message):
     """The current state of a check."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    STATUS_FIELD_NUMBER: builtins.int
-    OUTPUT_FIELD_NUMBER: builtins.int
-    SINCE_MS_FIELD_NUMBER: builtins.int
-    NEVER_WELL_FIELD_NUMBER: builtins.int
-    MOD_REVISION_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    OUTPUT_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    NEVER_WELL_FIELD_NUMBER: _builtins.int
+    MOD_REVISION_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """Name of the check; "heartbeat" for the implicit check of an ephemeral instance."""
-    status: global___HealthStatus.ValueType
-    output: builtins.str
+    status: Global___HealthStatus.ValueType
+    output: _builtins.str
     """Output of the last result, at most 4 KiB."""
-    since_ms: builtins.int
+    since_ms: _builtins.int
     """When the check entered this status, by the leader's clock, in ms since 1970."""
-    never_well: builtins.bool
+    never_well: _builtins.bool
     """True if the check has been critical ever since the instance was registered, which means that the instance is still
     starting. Service protection neither counts nor returns such an instance. While a service is protected, this is also
     true for the critical checks of instances that are not part of the mass failure, such as those of a crash loop.
     """
-    mod_revision: builtins.int
+    mod_revision: _builtins.int
     """Revision at which the result last changed; 0 if there is no result yet, and for "heartbeat"."""
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        status: global___HealthStatus.ValueType = ...,
-        output: builtins.str = ...,
-        since_ms: builtins.int = ...,
-        never_well: builtins.bool = ...,
-        mod_revision: builtins.int = ...,
+        name: _builtins.str = ...,
+        status: Global___HealthStatus.ValueType = ...,
+        output: _builtins.str = ...,
+        since_ms: _builtins.int = ...,
+        never_well: _builtins.bool = ...,
+        mod_revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["mod_revision", b"mod_revision", "name", b"name", "never_well", b"never_well", "output", b"output", "since_ms", b"since_ms", "status", b"status"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mod_revision", b"mod_revision", "name", b"name", "never_well", b"never_well", "output", b"output", "since_ms", b"since_ms", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CheckState = CheckState
+Global___CheckState: _TypeAlias = CheckState  # noqa: Y015
 
-@typing_extensions.final
-class InstanceState(google.protobuf.message.Message):
+@_typing.final
+class InstanceState(_message.Message):
     """A registered instance with its current health."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    INSTANCE_FIELD_NUMBER: builtins.int
-    STATUS_FIELD_NUMBER: builtins.int
-    SINCE_MS_FIELD_NUMBER: builtins.int
-    CHECKS_FIELD_NUMBER: builtins.int
-    CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MOD_REVISION_FIELD_NUMBER: builtins.int
-    REGISTERED_AT_MS_FIELD_NUMBER: builtins.int
-    MODIFIED_BY_FIELD_NUMBER: builtins.int
-    FROM_ADDRESS_FIELD_NUMBER: builtins.int
-    FROM_INTERFACE_FIELD_NUMBER: builtins.int
-    NODE_FIELD_NUMBER: builtins.int
-    DRAINED_BY_NODE_FIELD_NUMBER: builtins.int
-    OVERRIDE_FIELD_NUMBER: builtins.int
-    @property
-    def instance(self) -> global___Instance: ...
-    status: global___HealthStatus.ValueType
+    INSTANCE_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    CHECKS_FIELD_NUMBER: _builtins.int
+    CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MOD_REVISION_FIELD_NUMBER: _builtins.int
+    REGISTERED_AT_MS_FIELD_NUMBER: _builtins.int
+    MODIFIED_BY_FIELD_NUMBER: _builtins.int
+    FROM_ADDRESS_FIELD_NUMBER: _builtins.int
+    FROM_INTERFACE_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    DRAINED_BY_NODE_FIELD_NUMBER: _builtins.int
+    OVERRIDE_FIELD_NUMBER: _builtins.int
+    status: Global___HealthStatus.ValueType
     """The worst status of the instance's checks and its node's checks; passing if there are none."""
-    since_ms: builtins.int
+    since_ms: _builtins.int
     """When the instance entered this status, by the leader's clock, in ms since 1970."""
-    @property
-    def checks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___CheckState]:
-        """"heartbeat" first, then the other checks in the order of their definition."""
-    create_revision: builtins.int
+    create_revision: _builtins.int
     """Revision at which the instance was first registered."""
-    mod_revision: builtins.int
+    mod_revision: _builtins.int
     """Revision at which the instance was last registered or updated."""
-    registered_at_ms: builtins.int
+    registered_at_ms: _builtins.int
     """When the instance was first registered, by the leader's clock, in ms since 1970."""
-    modified_by: builtins.str
+    modified_by: _builtins.str
     """The principal that last registered or updated the instance; empty means "anonymous"."""
-    from_address: builtins.str
+    from_address: _builtins.str
     """IP address that this write came from; empty if unknown."""
-    from_interface: builtins.str
+    from_interface: _builtins.str
     """The API that this write came through; empty means "store.v1"."""
-    @property
-    def node(self) -> global___InstanceState:
+    drained_by_node: _builtins.bool
+    """True if `instance.draining` is set only because the node is draining."""
+    @_builtins.property
+    def instance(self) -> Global___Instance: ...
+    @_builtins.property
+    def checks(self) -> _containers.RepeatedCompositeFieldContainer[Global___CheckState]:
+        """"heartbeat" first, then the other checks in the order of their definition."""
+
+    @_builtins.property
+    def node(self) -> Global___InstanceState:
         """The record of the instance's node; absent if the node has none. While the node is draining, `instance.draining` is
         true as well.
         """
-    drained_by_node: builtins.bool
-    """True if `instance.draining` is set only because the node is draining."""
-    @property
-    def override(self) -> global___InstanceOverride:
+
+    @_builtins.property
+    def override(self) -> Global___InstanceOverride:
         """The operator's settings, which `instance` already includes; absent if there are none."""
+
     def __init__(
         self,
         *,
-        instance: global___Instance | None = ...,
-        status: global___HealthStatus.ValueType = ...,
-        since_ms: builtins.int = ...,
-        checks: collections.abc.Iterable[global___CheckState] | None = ...,
-        create_revision: builtins.int = ...,
-        mod_revision: builtins.int = ...,
-        registered_at_ms: builtins.int = ...,
-        modified_by: builtins.str = ...,
-        from_address: builtins.str = ...,
-        from_interface: builtins.str = ...,
-        node: global___InstanceState | None = ...,
-        drained_by_node: builtins.bool = ...,
-        override: global___InstanceOverride | None = ...,
+        instance: Global___Instance | None = ...,
+        status: Global___HealthStatus.ValueType = ...,
+        since_ms: _builtins.int = ...,
+        checks: _abc.Iterable[Global___CheckState] | None = ...,
+        create_revision: _builtins.int = ...,
+        mod_revision: _builtins.int = ...,
+        registered_at_ms: _builtins.int = ...,
+        modified_by: _builtins.str = ...,
+        from_address: _builtins.str = ...,
+        from_interface: _builtins.str = ...,
+        node: Global___InstanceState | None = ...,
+        drained_by_node: _builtins.bool = ...,
+        override: Global___InstanceOverride | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["instance", b"instance", "node", b"node", "override", b"override"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["checks", b"checks", "create_revision", b"create_revision", "drained_by_node", b"drained_by_node", "from_address", b"from_address", "from_interface", b"from_interface", "instance", b"instance", "mod_revision", b"mod_revision", "modified_by", b"modified_by", "node", b"node", "override", b"override", "registered_at_ms", b"registered_at_ms", "since_ms", b"since_ms", "status", b"status"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance", "node", b"node", "override", b"override"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checks", b"checks", "create_revision", b"create_revision", "drained_by_node", b"drained_by_node", "from_address", b"from_address", "from_interface", b"from_interface", "instance", b"instance", "mod_revision", b"mod_revision", "modified_by", b"modified_by", "node", b"node", "override", b"override", "registered_at_ms", b"registered_at_ms", "since_ms", b"since_ms", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___InstanceState = InstanceState
+Global___InstanceState: _TypeAlias = InstanceState  # noqa: Y015
 
-@typing_extensions.final
-class InstanceOverride(google.protobuf.message.Message):
+@_typing.final
+class InstanceOverride(_message.Message):
     """The drain and the weight that an operator has set. They take precedence over the instance's own registrations and
     updates, and are kept for 24 hours after its removal. A setting ends earlier if the client that made it (by the client
     id of OperationId, or the same protocol adapter) deregisters the instance, because that is a shutdown.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    DRAINING_FIELD_NUMBER: builtins.int
-    WEIGHT_FIELD_NUMBER: builtins.int
-    draining: builtins.bool
-    weight: builtins.int
+    DRAINING_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    draining: _builtins.bool
+    weight: _builtins.int
     """0 means that the instance's own weight applies."""
     def __init__(
         self,
         *,
-        draining: builtins.bool = ...,
-        weight: builtins.int = ...,
+        draining: _builtins.bool = ...,
+        weight: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["draining", b"draining", "weight", b"weight"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["draining", b"draining", "weight", b"weight"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___InstanceOverride = InstanceOverride
+Global___InstanceOverride: _TypeAlias = InstanceOverride  # noqa: Y015
 
-@typing_extensions.final
-class ServicePolicy(google.protobuf.message.Message):
+@_typing.final
+class ServicePolicy(_message.Message):
     """Settings of a whole service. They are pushed to all of its watchers."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PROTECT_PERCENT_FIELD_NUMBER: builtins.int
-    PROTECT_HOLD_MS_FIELD_NUMBER: builtins.int
-    BALANCING_FIELD_NUMBER: builtins.int
-    NO_ZONE_PREFERENCE_FIELD_NUMBER: builtins.int
-    ZONE_MIN_HEALTHY_FIELD_NUMBER: builtins.int
-    DEFAULT_VERSION_FIELD_NUMBER: builtins.int
-    OUTLIERS_FIELD_NUMBER: builtins.int
-    FAILOVER_FIELD_NUMBER: builtins.int
-    FAILOVER_MIN_HEALTHY_FIELD_NUMBER: builtins.int
-    FAILOVER_RETURN_MS_FIELD_NUMBER: builtins.int
-    STANDBY_FOR_FIELD_NUMBER: builtins.int
-    protect_percent: builtins.int
+    PROTECT_PERCENT_FIELD_NUMBER: _builtins.int
+    PROTECT_HOLD_MS_FIELD_NUMBER: _builtins.int
+    BALANCING_FIELD_NUMBER: _builtins.int
+    NO_ZONE_PREFERENCE_FIELD_NUMBER: _builtins.int
+    ZONE_MIN_HEALTHY_FIELD_NUMBER: _builtins.int
+    DEFAULT_VERSION_FIELD_NUMBER: _builtins.int
+    OUTLIERS_FIELD_NUMBER: _builtins.int
+    FAILOVER_FIELD_NUMBER: _builtins.int
+    FAILOVER_MIN_HEALTHY_FIELD_NUMBER: _builtins.int
+    FAILOVER_RETURN_MS_FIELD_NUMBER: _builtins.int
+    STANDBY_FOR_FIELD_NUMBER: _builtins.int
+    protect_percent: _builtins.int
     """The protection threshold, like Envoy's panic threshold and Eureka's self-preservation. When less than this
     percentage is left of the non-draining instances that were recently healthy at the same time, Resolve returns them
     all with their true status and sets `protected`, and their removal is delayed. 0 to 100; absent means 30; 0 disables
     protection.
     """
-    protect_hold_ms: builtins.int
+    protect_hold_ms: _builtins.int
     """The maximum time by which protection delays the removal of an instance, 0 to 30 days; absent means an hour. This
     ensures that a service whose instances are all gone is eventually cleaned up.
     """
-    balancing: global___Balancing.ValueType
-    no_zone_preference: builtins.bool
+    balancing: Global___Balancing.ValueType
+    no_zone_preference: _builtins.bool
     """Resolve and the clients' balancers do not prefer the zone and region of the caller."""
-    zone_min_healthy: builtins.int
+    zone_min_healthy: _builtins.int
     """Minimum number of healthy instances in the caller's zone for that zone to be preferred, 0 to 1,000; 0 means 1."""
-    default_version: builtins.str
+    default_version: _builtins.str
     """The version that Resolve selects if the request names none; empty means any."""
-    @property
-    def outliers(self) -> global___OutlierPolicy: ...
-    @property
-    def failover(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    failover_min_healthy: _builtins.int
+    """The service fails over when fewer instances than this are healthy and not draining, 0 to 10,000; 0 means 1. If there is a
+    default version, only its instances count. A protected service fails over too.
+    """
+    failover_return_ms: _builtins.int
+    """How long a better choice must have been available before callers move back to it, 0 to a day; 0 means 30,000 ms."""
+    @_builtins.property
+    def outliers(self) -> Global___OutlierPolicy: ...
+    @_builtins.property
+    def failover(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Where callers go when too few local instances are healthy, in order of preference; at most 16. A target is the name of a
         region from which the service is imported, or "service:NAME" for a standby service in the same namespace. From feature
         level 14, like the following fields.
         """
-    failover_min_healthy: builtins.int
-    """The service fails over when fewer instances than this are healthy and not draining, 0 to 10,000; 0 means 1. If there is a
-    default version, only its instances count. A protected service fails over too.
-    """
-    failover_return_ms: builtins.int
-    """How long a better choice must have been available before callers move back to it, 0 to a day; 0 means 30,000 ms."""
-    @property
-    def standby_for(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def standby_for(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The services that may use this one as their standby; at most 100. Their readers then see its instances."""
+
     def __init__(
         self,
         *,
-        protect_percent: builtins.int | None = ...,
-        protect_hold_ms: builtins.int | None = ...,
-        balancing: global___Balancing.ValueType = ...,
-        no_zone_preference: builtins.bool = ...,
-        zone_min_healthy: builtins.int = ...,
-        default_version: builtins.str = ...,
-        outliers: global___OutlierPolicy | None = ...,
-        failover: collections.abc.Iterable[builtins.str] | None = ...,
-        failover_min_healthy: builtins.int = ...,
-        failover_return_ms: builtins.int = ...,
-        standby_for: collections.abc.Iterable[builtins.str] | None = ...,
+        protect_percent: _builtins.int | None = ...,
+        protect_hold_ms: _builtins.int | None = ...,
+        balancing: Global___Balancing.ValueType = ...,
+        no_zone_preference: _builtins.bool = ...,
+        zone_min_healthy: _builtins.int = ...,
+        default_version: _builtins.str = ...,
+        outliers: Global___OutlierPolicy | None = ...,
+        failover: _abc.Iterable[_builtins.str] | None = ...,
+        failover_min_healthy: _builtins.int = ...,
+        failover_return_ms: _builtins.int = ...,
+        standby_for: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "balancing", b"balancing", "default_version", b"default_version", "failover", b"failover", "failover_min_healthy", b"failover_min_healthy", "failover_return_ms", b"failover_return_ms", "no_zone_preference", b"no_zone_preference", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent", "standby_for", b"standby_for", "zone_min_healthy", b"zone_min_healthy"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_protect_hold_ms", b"_protect_hold_ms"]) -> typing_extensions.Literal["protect_hold_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_protect_percent", b"_protect_percent"]) -> typing_extensions.Literal["protect_percent"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_protect_hold_ms", b"_protect_hold_ms", "_protect_percent", b"_protect_percent", "balancing", b"balancing", "default_version", b"default_version", "failover", b"failover", "failover_min_healthy", b"failover_min_healthy", "failover_return_ms", b"failover_return_ms", "no_zone_preference", b"no_zone_preference", "outliers", b"outliers", "protect_hold_ms", b"protect_hold_ms", "protect_percent", b"protect_percent", "standby_for", b"standby_for", "zone_min_healthy", b"zone_min_healthy"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__protect_hold_ms: _TypeAlias = _typing.Literal["protect_hold_ms"]  # noqa: Y015
+    _WhichOneofArgType__protect_hold_ms: _TypeAlias = _typing.Literal["_protect_hold_ms", b"_protect_hold_ms"]  # noqa: Y015
+    _WhichOneofReturnType__protect_percent: _TypeAlias = _typing.Literal["protect_percent"]  # noqa: Y015
+    _WhichOneofArgType__protect_percent: _TypeAlias = _typing.Literal["_protect_percent", b"_protect_percent"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__protect_hold_ms) -> _WhichOneofReturnType__protect_hold_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__protect_percent) -> _WhichOneofReturnType__protect_percent | None: ...
 
-global___ServicePolicy = ServicePolicy
+Global___ServicePolicy: _TypeAlias = ServicePolicy  # noqa: Y015
 
-@typing_extensions.final
-class ServiceFailover(google.protobuf.message.Message):
+@_typing.final
+class ServiceFailover(_message.Message):
     """The leader's decision to send the callers of a service elsewhere."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    TARGET_FIELD_NUMBER: builtins.int
-    EVACUATION_FIELD_NUMBER: builtins.int
-    target: builtins.str
+    TARGET_FIELD_NUMBER: _builtins.int
+    EVACUATION_FIELD_NUMBER: _builtins.int
+    target: _builtins.str
     """One of ServicePolicy.failover."""
-    evacuation: builtins.bool
+    evacuation: _builtins.bool
     """The region is evacuated, so callers get none of the local instances."""
     def __init__(
         self,
         *,
-        target: builtins.str = ...,
-        evacuation: builtins.bool = ...,
+        target: _builtins.str = ...,
+        evacuation: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["evacuation", b"evacuation", "target", b"target"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuation", b"evacuation", "target", b"target"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ServiceFailover = ServiceFailover
+Global___ServiceFailover: _TypeAlias = ServiceFailover  # noqa: Y015
 
-@typing_extensions.final
-class OutlierPolicy(google.protobuf.message.Message):
+@_typing.final
+class OutlierPolicy(_message.Message):
     """Outlier ejection: when a caller temporarily stops using an instance whose calls fail. In every field, 0 means the
     default.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CONSECUTIVE_FAILURES_FIELD_NUMBER: builtins.int
-    ERROR_PERCENT_FIELD_NUMBER: builtins.int
-    EJECTION_MS_FIELD_NUMBER: builtins.int
-    MAX_EJECTED_PERCENT_FIELD_NUMBER: builtins.int
-    consecutive_failures: builtins.int
+    CONSECUTIVE_FAILURES_FIELD_NUMBER: _builtins.int
+    ERROR_PERCENT_FIELD_NUMBER: _builtins.int
+    EJECTION_MS_FIELD_NUMBER: _builtins.int
+    MAX_EJECTED_PERCENT_FIELD_NUMBER: _builtins.int
+    consecutive_failures: _builtins.int
     """Consecutive failed calls, 1 to 1,000; default 5; -1 means never."""
-    error_percent: builtins.int
+    error_percent: _builtins.int
     """Percentage of failed calls, 1 to 100, over the last 10 s and at least 20 calls; default 50; -1 means never."""
-    ejection_ms: builtins.int
+    ejection_ms: _builtins.int
     """Duration of the first ejection, in ms, 100 to 3,600,000; default 10,000. It doubles with each further ejection, up
     to 16 times this value.
     """
-    max_ejected_percent: builtins.int
+    max_ejected_percent: _builtins.int
     """Maximum percentage of instances that are ejected at once, 1 to 100; default 50. At least one instance remains."""
     def __init__(
         self,
         *,
-        consecutive_failures: builtins.int = ...,
-        error_percent: builtins.int = ...,
-        ejection_ms: builtins.int = ...,
-        max_ejected_percent: builtins.int = ...,
+        consecutive_failures: _builtins.int = ...,
+        error_percent: _builtins.int = ...,
+        ejection_ms: _builtins.int = ...,
+        max_ejected_percent: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["consecutive_failures", b"consecutive_failures", "ejection_ms", b"ejection_ms", "error_percent", b"error_percent", "max_ejected_percent", b"max_ejected_percent"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consecutive_failures", b"consecutive_failures", "ejection_ms", b"ejection_ms", "error_percent", b"error_percent", "max_ejected_percent", b"max_ejected_percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___OutlierPolicy = OutlierPolicy
+Global___OutlierPolicy: _TypeAlias = OutlierPolicy  # noqa: Y015
 
-@typing_extensions.final
-class RegisterRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegisterRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    INSTANCE_FIELD_NUMBER: builtins.int
-    REGISTRATION_FIELD_NUMBER: builtins.int
-    UPDATE_FIELD_NUMBER: builtins.int
-    REPLACES_FIELD_NUMBER: builtins.int
-    IF_MOD_REVISION_FIELD_NUMBER: builtins.int
-    RESULTS_FIELD_NUMBER: builtins.int
-    OVERRIDE_DRAINING_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    INSTANCE_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    UPDATE_FIELD_NUMBER: _builtins.int
+    REPLACES_FIELD_NUMBER: _builtins.int
+    IF_MOD_REVISION_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    OVERRIDE_DRAINING_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def instance(self) -> global___Instance: ...
-    registration: builtins.str
+    registration: _builtins.str
     """A registration id that distinguishes this process from others, 0 to 128 characters; see InstanceRef. If an
     ephemeral instance was registered under a different id, its check results are reset.
     """
-    update: builtins.bool
+    update: _builtins.bool
     """Treats the request as an update of the existing instance: checks keep their results by name, even if their
     definition or the address has changed. If the instance is unchanged, its leases are renewed and nothing is written.
     """
-    @property
-    def replaces(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceRef]:
-        """0 to 64 instances that are removed by the same command, such as the same process under an earlier address. If the
-        instance does not exist yet, the first of these that exists counts as the existing instance.
-        """
-    if_mod_revision: builtins.int
+    if_mod_revision: _builtins.int
     """Fails with ABORTED/VERSION_CONFLICT unless the existing instance has this mod_revision; 0 requires that none
     exists.
     """
-    @property
-    def results(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___CheckState]:
-        """Results of reported checks that the same command sets. Only name, status and output are read."""
-    override_draining: builtins.bool
+    override_draining: _builtins.bool
     """Starts or ends an operator's drain in the same command. Applications leave it absent."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def instance(self) -> Global___Instance: ...
+    @_builtins.property
+    def replaces(self) -> _containers.RepeatedCompositeFieldContainer[Global___InstanceRef]:
+        """0 to 64 instances that are removed by the same command, such as the same process under an earlier address. If the
+        instance does not exist yet, the first of these that exists counts as the existing instance.
+        """
+
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___CheckState]:
+        """Results of reported checks that the same command sets. Only name, status and output are read."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        instance: global___Instance | None = ...,
-        registration: builtins.str = ...,
-        update: builtins.bool = ...,
-        replaces: collections.abc.Iterable[global___InstanceRef] | None = ...,
-        if_mod_revision: builtins.int | None = ...,
-        results: collections.abc.Iterable[global___CheckState] | None = ...,
-        override_draining: builtins.bool | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        instance: Global___Instance | None = ...,
+        registration: _builtins.str = ...,
+        update: _builtins.bool = ...,
+        replaces: _abc.Iterable[Global___InstanceRef] | None = ...,
+        if_mod_revision: _builtins.int | None = ...,
+        results: _abc.Iterable[Global___CheckState] | None = ...,
+        override_draining: _builtins.bool | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision", "_operation", b"_operation", "_override_draining", b"_override_draining", "if_mod_revision", b"if_mod_revision", "instance", b"instance", "operation", b"operation", "override_draining", b"override_draining"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision", "_operation", b"_operation", "_override_draining", b"_override_draining", "if_mod_revision", b"if_mod_revision", "instance", b"instance", "namespace", b"namespace", "operation", b"operation", "override_draining", b"override_draining", "registration", b"registration", "replaces", b"replaces", "results", b"results", "update", b"update"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision"]) -> typing_extensions.Literal["if_mod_revision"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_override_draining", b"_override_draining"]) -> typing_extensions.Literal["override_draining"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision", "_operation", b"_operation", "_override_draining", b"_override_draining", "if_mod_revision", b"if_mod_revision", "instance", b"instance", "operation", b"operation", "override_draining", b"override_draining"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision", "_operation", b"_operation", "_override_draining", b"_override_draining", "if_mod_revision", b"if_mod_revision", "instance", b"instance", "namespace", b"namespace", "operation", b"operation", "override_draining", b"override_draining", "registration", b"registration", "replaces", b"replaces", "results", b"results", "update", b"update"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__if_mod_revision: _TypeAlias = _typing.Literal["if_mod_revision"]  # noqa: Y015
+    _WhichOneofArgType__if_mod_revision: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType__override_draining: _TypeAlias = _typing.Literal["override_draining"]  # noqa: Y015
+    _WhichOneofArgType__override_draining: _TypeAlias = _typing.Literal["_override_draining", b"_override_draining"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__if_mod_revision) -> _WhichOneofReturnType__if_mod_revision | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__override_draining) -> _WhichOneofReturnType__override_draining | None: ...
 
-global___RegisterRequest = RegisterRequest
+Global___RegisterRequest: _TypeAlias = RegisterRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegisterResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegisterResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    REPLACED_ADDRESS_FIELD_NUMBER: builtins.int
-    OVERRIDE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    ttl_ms: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    REPLACED_ADDRESS_FIELD_NUMBER: _builtins.int
+    OVERRIDE_FIELD_NUMBER: _builtins.int
+    ttl_ms: _builtins.int
     """Remaining time to live; 0 for a persistent instance."""
-    replaced_address: builtins.str
+    replaced_address: _builtins.str
     """The address of the instance that this registration replaced, if the member knew of one with a different address.
     Otherwise empty. Always empty if the caller may not read the service.
     """
-    @property
-    def override(self) -> global___InstanceOverride:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def override(self) -> Global___InstanceOverride:
         """The operator's settings that apply to the instance; absent if there are none."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        ttl_ms: builtins.int = ...,
-        replaced_address: builtins.str = ...,
-        override: global___InstanceOverride | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        ttl_ms: _builtins.int = ...,
+        replaced_address: _builtins.str = ...,
+        override: Global___InstanceOverride | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "override", b"override"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "override", b"override", "replaced_address", b"replaced_address", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "override", b"override"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "override", b"override", "replaced_address", b"replaced_address", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegisterResponse = RegisterResponse
+Global___RegisterResponse: _TypeAlias = RegisterResponse  # noqa: Y015
 
-@typing_extensions.final
-class DeregisterRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeregisterRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    REF_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    REF_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def ref(self) -> global___InstanceRef: ...
+
+    @_builtins.property
+    def ref(self) -> Global___InstanceRef: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        ref: global___InstanceRef | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        ref: Global___InstanceRef | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation", "ref", b"ref"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "ref", b"ref"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation", "ref", b"ref"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "ref", b"ref"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___DeregisterRequest = DeregisterRequest
+Global___DeregisterRequest: _TypeAlias = DeregisterRequest  # noqa: Y015
 
-@typing_extensions.final
-class DeregisterResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeregisterResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    FOUND_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    found: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    FOUND_FIELD_NUMBER: _builtins.int
+    found: _builtins.bool
     """Whether the instance existed."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        found: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        found: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["found", b"found", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["found", b"found", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeregisterResponse = DeregisterResponse
+Global___DeregisterResponse: _TypeAlias = DeregisterResponse  # noqa: Y015
 
-@typing_extensions.final
-class UpdateInstanceRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UpdateInstanceRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class MetadataEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class MetadataEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    @typing_extensions.final
-    class AdapterFieldsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class AdapterFieldsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    REF_FIELD_NUMBER: builtins.int
-    DRAINING_FIELD_NUMBER: builtins.int
-    WEIGHT_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    METADATA_FIELD_NUMBER: builtins.int
-    METADATA_REMOVED_FIELD_NUMBER: builtins.int
-    TAGS_FIELD_NUMBER: builtins.int
-    SET_TAGS_FIELD_NUMBER: builtins.int
-    ADAPTER_FIELDS_FIELD_NUMBER: builtins.int
-    ADAPTER_FIELDS_REMOVED_FIELD_NUMBER: builtins.int
-    RESET_WEIGHT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    REF_FIELD_NUMBER: _builtins.int
+    DRAINING_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    METADATA_FIELD_NUMBER: _builtins.int
+    METADATA_REMOVED_FIELD_NUMBER: _builtins.int
+    TAGS_FIELD_NUMBER: _builtins.int
+    SET_TAGS_FIELD_NUMBER: _builtins.int
+    ADAPTER_FIELDS_FIELD_NUMBER: _builtins.int
+    ADAPTER_FIELDS_REMOVED_FIELD_NUMBER: _builtins.int
+    RESET_WEIGHT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def ref(self) -> global___InstanceRef: ...
-    draining: builtins.bool
+    draining: _builtins.bool
     """Fields that are absent are left unchanged."""
-    weight: builtins.int
+    weight: _builtins.int
     """1 to 6,553,500."""
-    version: builtins.str
-    @property
-    def metadata(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Entries that are set or replaced."""
-    @property
-    def metadata_removed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Names of entries that are removed."""
-    @property
-    def tags(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Replaces all tags if set_tags is true."""
-    set_tags: builtins.bool
-    @property
-    def adapter_fields(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Adapter fields that are set or replaced, and names of those that are removed."""
-    @property
-    def adapter_fields_removed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    reset_weight: builtins.bool
+    version: _builtins.str
+    set_tags: _builtins.bool
+    reset_weight: _builtins.bool
     """Removes an operator's weight, so that the instance's own applies again. Not allowed with `weight`."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def ref(self) -> Global___InstanceRef: ...
+    @_builtins.property
+    def metadata(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Entries that are set or replaced."""
+
+    @_builtins.property
+    def metadata_removed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Names of entries that are removed."""
+
+    @_builtins.property
+    def tags(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Replaces all tags if set_tags is true."""
+
+    @_builtins.property
+    def adapter_fields(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Adapter fields that are set or replaced, and names of those that are removed."""
+
+    @_builtins.property
+    def adapter_fields_removed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        ref: global___InstanceRef | None = ...,
-        draining: builtins.bool | None = ...,
-        weight: builtins.int | None = ...,
-        version: builtins.str | None = ...,
-        metadata: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        metadata_removed: collections.abc.Iterable[builtins.str] | None = ...,
-        tags: collections.abc.Iterable[builtins.str] | None = ...,
-        set_tags: builtins.bool = ...,
-        adapter_fields: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        adapter_fields_removed: collections.abc.Iterable[builtins.str] | None = ...,
-        reset_weight: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        ref: Global___InstanceRef | None = ...,
+        draining: _builtins.bool | None = ...,
+        weight: _builtins.int | None = ...,
+        version: _builtins.str | None = ...,
+        metadata: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        metadata_removed: _abc.Iterable[_builtins.str] | None = ...,
+        tags: _abc.Iterable[_builtins.str] | None = ...,
+        set_tags: _builtins.bool = ...,
+        adapter_fields: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        adapter_fields_removed: _abc.Iterable[_builtins.str] | None = ...,
+        reset_weight: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_draining", b"_draining", "_operation", b"_operation", "_version", b"_version", "_weight", b"_weight", "draining", b"draining", "operation", b"operation", "ref", b"ref", "version", b"version", "weight", b"weight"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_draining", b"_draining", "_operation", b"_operation", "_version", b"_version", "_weight", b"_weight", "adapter_fields", b"adapter_fields", "adapter_fields_removed", b"adapter_fields_removed", "draining", b"draining", "metadata", b"metadata", "metadata_removed", b"metadata_removed", "namespace", b"namespace", "operation", b"operation", "ref", b"ref", "reset_weight", b"reset_weight", "set_tags", b"set_tags", "tags", b"tags", "version", b"version", "weight", b"weight"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_draining", b"_draining"]) -> typing_extensions.Literal["draining"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_version", b"_version"]) -> typing_extensions.Literal["version"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_weight", b"_weight"]) -> typing_extensions.Literal["weight"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_draining", b"_draining", "_operation", b"_operation", "_version", b"_version", "_weight", b"_weight", "draining", b"draining", "operation", b"operation", "ref", b"ref", "version", b"version", "weight", b"weight"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_draining", b"_draining", "_operation", b"_operation", "_version", b"_version", "_weight", b"_weight", "adapter_fields", b"adapter_fields", "adapter_fields_removed", b"adapter_fields_removed", "draining", b"draining", "metadata", b"metadata", "metadata_removed", b"metadata_removed", "namespace", b"namespace", "operation", b"operation", "ref", b"ref", "reset_weight", b"reset_weight", "set_tags", b"set_tags", "tags", b"tags", "version", b"version", "weight", b"weight"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__draining: _TypeAlias = _typing.Literal["draining"]  # noqa: Y015
+    _WhichOneofArgType__draining: _TypeAlias = _typing.Literal["_draining", b"_draining"]  # noqa: Y015
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
+    _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015
+    _WhichOneofReturnType__weight: _TypeAlias = _typing.Literal["weight"]  # noqa: Y015
+    _WhichOneofArgType__weight: _TypeAlias = _typing.Literal["_weight", b"_weight"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__draining) -> _WhichOneofReturnType__draining | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__version) -> _WhichOneofReturnType__version | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__weight) -> _WhichOneofReturnType__weight | None: ...
 
-global___UpdateInstanceRequest = UpdateInstanceRequest
+Global___UpdateInstanceRequest: _TypeAlias = UpdateInstanceRequest  # noqa: Y015
 
-@typing_extensions.final
-class UpdateInstanceResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UpdateInstanceResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    STILL_DRAINING_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    still_draining: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    STILL_DRAINING_FIELD_NUMBER: _builtins.int
+    still_draining: _builtins.bool
     """The request ended an operator's drain, but the application also drains the instance, for example until it is ready."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        still_draining: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        still_draining: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "still_draining", b"still_draining"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "still_draining", b"still_draining"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___UpdateInstanceResponse = UpdateInstanceResponse
+Global___UpdateInstanceResponse: _TypeAlias = UpdateInstanceResponse  # noqa: Y015
 
-@typing_extensions.final
-class HeartbeatRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class HeartbeatRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REFS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REFS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def refs(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceRef]:
+    @_builtins.property
+    def refs(self) -> _containers.RepeatedCompositeFieldContainer[Global___InstanceRef]:
         """1 to 1,000 instances."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        refs: collections.abc.Iterable[global___InstanceRef] | None = ...,
+        namespace: _builtins.str = ...,
+        refs: _abc.Iterable[Global___InstanceRef] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "refs", b"refs"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "refs", b"refs"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___HeartbeatRequest = HeartbeatRequest
+Global___HeartbeatRequest: _TypeAlias = HeartbeatRequest  # noqa: Y015
 
-@typing_extensions.final
-class HeartbeatResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class HeartbeatResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    OUTCOMES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def outcomes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[global___HeartbeatOutcome.ValueType]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    OUTCOMES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def outcomes(self) -> _containers.RepeatedScalarFieldContainer[Global___HeartbeatOutcome.ValueType]:
         """One outcome per instance, in request order."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        outcomes: collections.abc.Iterable[global___HeartbeatOutcome.ValueType] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        outcomes: _abc.Iterable[Global___HeartbeatOutcome.ValueType] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___HeartbeatResponse = HeartbeatResponse
+Global___HeartbeatResponse: _TypeAlias = HeartbeatResponse  # noqa: Y015
 
-@typing_extensions.final
-class UpdateCheckRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UpdateCheckRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    REF_FIELD_NUMBER: builtins.int
-    CHECK_FIELD_NUMBER: builtins.int
-    STATUS_FIELD_NUMBER: builtins.int
-    OUTPUT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    REF_FIELD_NUMBER: _builtins.int
+    CHECK_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    OUTPUT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def ref(self) -> global___InstanceRef: ...
-    check: builtins.str
+    check: _builtins.str
     """Name of a reported check of the instance. Fails with NOT_FOUND/CHECK_NOT_FOUND if there is no such check."""
-    status: global___HealthStatus.ValueType
-    output: builtins.str
+    status: Global___HealthStatus.ValueType
+    output: _builtins.str
     """Truncated to 4 KiB."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def ref(self) -> Global___InstanceRef: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        ref: global___InstanceRef | None = ...,
-        check: builtins.str = ...,
-        status: global___HealthStatus.ValueType = ...,
-        output: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        ref: Global___InstanceRef | None = ...,
+        check: _builtins.str = ...,
+        status: Global___HealthStatus.ValueType = ...,
+        output: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation", "ref", b"ref"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "check", b"check", "namespace", b"namespace", "operation", b"operation", "output", b"output", "ref", b"ref", "status", b"status"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation", "ref", b"ref"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "check", b"check", "namespace", b"namespace", "operation", b"operation", "output", b"output", "ref", b"ref", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___UpdateCheckRequest = UpdateCheckRequest
+Global___UpdateCheckRequest: _TypeAlias = UpdateCheckRequest  # noqa: Y015
 
-@typing_extensions.final
-class UpdateCheckResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UpdateCheckResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CHANGED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    changed: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    CHANGED_FIELD_NUMBER: _builtins.int
+    changed: _builtins.bool
     """Whether the report caused a write."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        changed: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        changed: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["changed", b"changed", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changed", b"changed", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___UpdateCheckResponse = UpdateCheckResponse
+Global___UpdateCheckResponse: _TypeAlias = UpdateCheckResponse  # noqa: Y015
 
-@typing_extensions.final
-class SetPolicyRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetPolicyRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    POLICY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    POLICY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    service: _builtins.str
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    service: builtins.str
-    @property
-    def policy(self) -> global___ServicePolicy:
+
+    @_builtins.property
+    def policy(self) -> Global___ServicePolicy:
         """Absent clears the policy."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        service: builtins.str = ...,
-        policy: global___ServicePolicy | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        service: _builtins.str = ...,
+        policy: Global___ServicePolicy | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation", "policy", b"policy"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "policy", b"policy", "service", b"service"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation", "policy", b"policy"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "policy", b"policy", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___SetPolicyRequest = SetPolicyRequest
+Global___SetPolicyRequest: _TypeAlias = SetPolicyRequest  # noqa: Y015
 
-@typing_extensions.final
-class SetPolicyResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetPolicyResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The failover targets that cannot be used yet."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SetPolicyResponse = SetPolicyResponse
+Global___SetPolicyResponse: _TypeAlias = SetPolicyResponse  # noqa: Y015
 
-@typing_extensions.final
-class ForgetServiceRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ForgetServiceRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    service: _builtins.str
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    service: builtins.str
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        service: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        service: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "service", b"service"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ForgetServiceRequest = ForgetServiceRequest
+Global___ForgetServiceRequest: _TypeAlias = ForgetServiceRequest  # noqa: Y015
 
-@typing_extensions.final
-class ForgetServiceResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ForgetServiceResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ForgetServiceResponse = ForgetServiceResponse
+Global___ForgetServiceResponse: _TypeAlias = ForgetServiceResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListServicesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListServicesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    READABLE_ONLY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency. If absent, SERIALIZABLE: the member responds from its in-memory view."""
-    prefix: builtins.str
+    prefix: _builtins.str
     """Only names with this prefix."""
-    after: builtins.str
+    after: _builtins.str
     """Only names greater than this; for the next page."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of services, 0 to 10,000; 0 means 10,000."""
-    readable_only: builtins.bool
+    readable_only: _builtins.bool
     """Leaves out the services that the caller may not read, instead of denying the request."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency. If absent, SERIALIZABLE: the member responds from its in-memory view."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        prefix: builtins.str = ...,
-        after: builtins.str = ...,
-        limit: builtins.int = ...,
-        readable_only: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        prefix: _builtins.str = ...,
+        after: _builtins.str = ...,
+        limit: _builtins.int = ...,
+        readable_only: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "readable_only", b"readable_only"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListServicesRequest = ListServicesRequest
+Global___ListServicesRequest: _TypeAlias = ListServicesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListServicesResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListServicesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ServiceSummary]: ...
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if more services follow."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def services(self) -> _containers.RepeatedCompositeFieldContainer[Global___ServiceSummary]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        services: collections.abc.Iterable[global___ServiceSummary] | None = ...,
-        more: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        services: _abc.Iterable[Global___ServiceSummary] | None = ...,
+        more: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "more", b"more", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "more", b"more", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListServicesResponse = ListServicesResponse
+Global___ListServicesResponse: _TypeAlias = ListServicesResponse  # noqa: Y015
 
-@typing_extensions.final
-class ServiceSummary(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ServiceSummary(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    PASSING_FIELD_NUMBER: builtins.int
-    WARNING_FIELD_NUMBER: builtins.int
-    CRITICAL_FIELD_NUMBER: builtins.int
-    DRAINING_FIELD_NUMBER: builtins.int
-    PROTECTED_FIELD_NUMBER: builtins.int
-    LAST_CHANGE_REVISION_FIELD_NUMBER: builtins.int
-    POLICY_FIELD_NUMBER: builtins.int
-    FAILOVER_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    instances: builtins.int
-    passing: builtins.int
-    warning: builtins.int
-    critical: builtins.int
-    draining: builtins.int
-    protected: builtins.bool
-    last_change_revision: builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    PASSING_FIELD_NUMBER: _builtins.int
+    WARNING_FIELD_NUMBER: _builtins.int
+    CRITICAL_FIELD_NUMBER: _builtins.int
+    DRAINING_FIELD_NUMBER: _builtins.int
+    PROTECTED_FIELD_NUMBER: _builtins.int
+    LAST_CHANGE_REVISION_FIELD_NUMBER: _builtins.int
+    POLICY_FIELD_NUMBER: _builtins.int
+    FAILOVER_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    instances: _builtins.int
+    passing: _builtins.int
+    warning: _builtins.int
+    critical: _builtins.int
+    draining: _builtins.int
+    protected: _builtins.bool
+    last_change_revision: _builtins.int
     """Revision of the last change to the service or its instances, including removals."""
-    @property
-    def policy(self) -> global___ServicePolicy:
+    @_builtins.property
+    def policy(self) -> Global___ServicePolicy:
         """The policy that was set; absent if none."""
-    @property
-    def failover(self) -> global___ServiceFailover:
+
+    @_builtins.property
+    def failover(self) -> Global___ServiceFailover:
         """Set while the service fails over."""
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        instances: builtins.int = ...,
-        passing: builtins.int = ...,
-        warning: builtins.int = ...,
-        critical: builtins.int = ...,
-        draining: builtins.int = ...,
-        protected: builtins.bool = ...,
-        last_change_revision: builtins.int = ...,
-        policy: global___ServicePolicy | None = ...,
-        failover: global___ServiceFailover | None = ...,
+        service: _builtins.str = ...,
+        instances: _builtins.int = ...,
+        passing: _builtins.int = ...,
+        warning: _builtins.int = ...,
+        critical: _builtins.int = ...,
+        draining: _builtins.int = ...,
+        protected: _builtins.bool = ...,
+        last_change_revision: _builtins.int = ...,
+        policy: Global___ServicePolicy | None = ...,
+        failover: Global___ServiceFailover | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["failover", b"failover", "policy", b"policy"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["critical", b"critical", "draining", b"draining", "failover", b"failover", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["failover", b"failover", "policy", b"policy"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["critical", b"critical", "draining", b"draining", "failover", b"failover", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ServiceSummary = ServiceSummary
+Global___ServiceSummary: _TypeAlias = ServiceSummary  # noqa: Y015
 
-@typing_extensions.final
-class ResolveRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ResolveRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class MetadataEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class MetadataEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    STATUSES_FIELD_NUMBER: builtins.int
-    TAGS_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    METADATA_FIELD_NUMBER: builtins.int
-    DRAINING_FIELD_NUMBER: builtins.int
-    CALLER_ZONE_FIELD_NUMBER: builtins.int
-    CALLER_REGION_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    EVERY_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    FROM_REGION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    STATUSES_FIELD_NUMBER: _builtins.int
+    TAGS_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    METADATA_FIELD_NUMBER: _builtins.int
+    DRAINING_FIELD_NUMBER: _builtins.int
+    CALLER_ZONE_FIELD_NUMBER: _builtins.int
+    CALLER_REGION_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    EVERY_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    FROM_REGION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency. If absent, SERIALIZABLE: the member responds from its in-memory view, at the revision in the
-        header.
-        """
-    service: builtins.str
-    @property
-    def statuses(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[global___HealthStatus.ValueType]:
-        """Only instances with one of these statuses; empty means passing and warning. Ignored while the service is protected."""
-    @property
-    def tags(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Only instances with all of these tags."""
-    version: builtins.str
+    service: _builtins.str
+    version: _builtins.str
     """Only instances of this version; empty means the policy's default version, or any if there is none."""
-    zone: builtins.str
+    zone: _builtins.str
     """Only instances in this zone and region; empty means any."""
-    region: builtins.str
-    @property
-    def metadata(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Only instances with all of these metadata entries."""
-    draining: builtins.bool
+    region: _builtins.str
+    draining: _builtins.bool
     """Also returns draining instances."""
-    caller_zone: builtins.str
+    caller_zone: _builtins.str
     """The caller's location. Subject to the policy, the response has the instances of the caller's zone, failing that
     those of its region, and failing that all instances.
     """
-    caller_region: builtins.str
-    limit: builtins.int
+    caller_region: _builtins.str
+    limit: _builtins.int
     """Maximum number of instances, 0 to 10,000; 0 means all. Instances are sorted by node and id. With a limit, a page is
     also cut off before 16 MiB. Without one, a larger response fails with RESOURCE_EXHAUSTED/RESULT_TOO_LARGE.
     """
-    every: builtins.bool
+    every: _builtins.bool
     """Returns instances of any status and version, including draining ones, without zone preference and without failover."""
-    @property
-    def after(self) -> global___InstanceRef:
-        """Only instances that sort after this one by node and id. For the next page, pass the last instance of the previous
-        page. Its `service` is ignored.
-        """
-    from_region: builtins.str
+    from_region: _builtins.str
     """Returns the copy that is imported from this region. Fails with NOT_FOUND/REGION_NOT_FOUND if there is none. The name of this
     region selects its own instances, without failover.
     """
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency. If absent, SERIALIZABLE: the member responds from its in-memory view, at the revision in the
+        header.
+        """
+
+    @_builtins.property
+    def statuses(self) -> _containers.RepeatedScalarFieldContainer[Global___HealthStatus.ValueType]:
+        """Only instances with one of these statuses; empty means passing and warning. Ignored while the service is protected."""
+
+    @_builtins.property
+    def tags(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only instances with all of these tags."""
+
+    @_builtins.property
+    def metadata(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Only instances with all of these metadata entries."""
+
+    @_builtins.property
+    def after(self) -> Global___InstanceRef:
+        """Only instances that sort after this one by node and id. For the next page, pass the last instance of the previous
+        page. Its `service` is ignored.
+        """
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        service: builtins.str = ...,
-        statuses: collections.abc.Iterable[global___HealthStatus.ValueType] | None = ...,
-        tags: collections.abc.Iterable[builtins.str] | None = ...,
-        version: builtins.str = ...,
-        zone: builtins.str = ...,
-        region: builtins.str = ...,
-        metadata: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        draining: builtins.bool = ...,
-        caller_zone: builtins.str = ...,
-        caller_region: builtins.str = ...,
-        limit: builtins.int = ...,
-        every: builtins.bool = ...,
-        after: global___InstanceRef | None = ...,
-        from_region: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        service: _builtins.str = ...,
+        statuses: _abc.Iterable[Global___HealthStatus.ValueType] | None = ...,
+        tags: _abc.Iterable[_builtins.str] | None = ...,
+        version: _builtins.str = ...,
+        zone: _builtins.str = ...,
+        region: _builtins.str = ...,
+        metadata: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        draining: _builtins.bool = ...,
+        caller_zone: _builtins.str = ...,
+        caller_region: _builtins.str = ...,
+        limit: _builtins.int = ...,
+        every: _builtins.bool = ...,
+        after: Global___InstanceRef | None = ...,
+        from_region: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["after", b"after", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after", b"after", "caller_region", b"caller_region", "caller_zone", b"caller_zone", "draining", b"draining", "every", b"every", "from_region", b"from_region", "limit", b"limit", "metadata", b"metadata", "namespace", b"namespace", "read", b"read", "region", b"region", "service", b"service", "statuses", b"statuses", "tags", b"tags", "version", b"version", "zone", b"zone"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "caller_region", b"caller_region", "caller_zone", b"caller_zone", "draining", b"draining", "every", b"every", "from_region", b"from_region", "limit", b"limit", "metadata", b"metadata", "namespace", b"namespace", "read", b"read", "region", b"region", "service", b"service", "statuses", b"statuses", "tags", b"tags", "version", b"version", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ResolveRequest = ResolveRequest
+Global___ResolveRequest: _TypeAlias = ResolveRequest  # noqa: Y015
 
-@typing_extensions.final
-class ResolveResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ResolveResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    KNOWN_FIELD_NUMBER: builtins.int
-    PROTECTED_FIELD_NUMBER: builtins.int
-    LAST_CHANGE_REVISION_FIELD_NUMBER: builtins.int
-    POLICY_FIELD_NUMBER: builtins.int
-    LOCAL_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    FAILOVER_FIELD_NUMBER: builtins.int
-    FROM_REGION_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def instances(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceState]:
-        """Sorted by node and id."""
-    known: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    PROTECTED_FIELD_NUMBER: _builtins.int
+    LAST_CHANGE_REVISION_FIELD_NUMBER: _builtins.int
+    POLICY_FIELD_NUMBER: _builtins.int
+    LOCAL_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    FAILOVER_FIELD_NUMBER: _builtins.int
+    FROM_REGION_FIELD_NUMBER: _builtins.int
+    known: _builtins.bool
     """Whether the service exists: it has had an instance or a policy, and has not been deleted or expired. This
     distinguishes a service without instances from a misspelled name. A member that has not loaded its view yet fails
     with UNAVAILABLE/NOT_READY instead.
     """
-    protected: builtins.bool
+    protected: _builtins.bool
     """True if too few instances are healthy. The response then also has those that failed together, each with its true status."""
-    last_change_revision: builtins.int
+    last_change_revision: _builtins.int
     """Revision of the last change to the service or its instances, including removals; 0 if the service does not exist."""
-    @property
-    def policy(self) -> global___ServicePolicy:
-        """The policy that was set; absent if none."""
-    local: builtins.bool
+    local: _builtins.bool
     """True if the response is restricted to the caller's zone or region."""
-    more: builtins.bool
+    more: _builtins.bool
     """True if more instances match. Repeat the request with `after` set to the last instance."""
-    @property
-    def failover(self) -> global___ServiceFailover:
-        """Set while the service fails over. The policy then has `no_zone_preference`, unless the request has turned failover off."""
-    from_region: builtins.str
+    from_region: _builtins.str
     """As in the request. An older member ignores that field, and leaves this one empty."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedCompositeFieldContainer[Global___InstanceState]:
+        """Sorted by node and id."""
+
+    @_builtins.property
+    def policy(self) -> Global___ServicePolicy:
+        """The policy that was set; absent if none."""
+
+    @_builtins.property
+    def failover(self) -> Global___ServiceFailover:
+        """Set while the service fails over. The policy then has `no_zone_preference`, unless the request has turned failover off."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        instances: collections.abc.Iterable[global___InstanceState] | None = ...,
-        known: builtins.bool = ...,
-        protected: builtins.bool = ...,
-        last_change_revision: builtins.int = ...,
-        policy: global___ServicePolicy | None = ...,
-        local: builtins.bool = ...,
-        more: builtins.bool = ...,
-        failover: global___ServiceFailover | None = ...,
-        from_region: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        instances: _abc.Iterable[Global___InstanceState] | None = ...,
+        known: _builtins.bool = ...,
+        protected: _builtins.bool = ...,
+        last_change_revision: _builtins.int = ...,
+        policy: Global___ServicePolicy | None = ...,
+        local: _builtins.bool = ...,
+        more: _builtins.bool = ...,
+        failover: Global___ServiceFailover | None = ...,
+        from_region: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["failover", b"failover", "header", b"header", "policy", b"policy"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["failover", b"failover", "from_region", b"from_region", "header", b"header", "instances", b"instances", "known", b"known", "last_change_revision", b"last_change_revision", "local", b"local", "more", b"more", "policy", b"policy", "protected", b"protected"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["failover", b"failover", "header", b"header", "policy", b"policy"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["failover", b"failover", "from_region", b"from_region", "header", b"header", "instances", b"instances", "known", b"known", "last_change_revision", b"last_change_revision", "local", b"local", "more", b"more", "policy", b"policy", "protected", b"protected"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ResolveResponse = ResolveResponse
+Global___ResolveResponse: _TypeAlias = ResolveResponse  # noqa: Y015
 
-@typing_extensions.final
-class WatchServicesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchServicesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    ALL_INSTANCES_FIELD_NUMBER: builtins.int
-    NAMES_FIELD_NUMBER: builtins.int
-    AT_LEAST_REVISION_FIELD_NUMBER: builtins.int
-    NODES_FIELD_NUMBER: builtins.int
-    KNOWN_FIELD_NUMBER: builtins.int
-    READABLE_ONLY_FIELD_NUMBER: builtins.int
-    FROM_REGION_FIELD_NUMBER: builtins.int
-    LOCAL_ONLY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    ALL_INSTANCES_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    AT_LEAST_REVISION_FIELD_NUMBER: _builtins.int
+    NODES_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
+    FROM_REGION_FIELD_NUMBER: _builtins.int
+    LOCAL_ONLY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    service: builtins.str
+    service: _builtins.str
     """One service, which need not exist yet."""
-    all_instances: builtins.bool
+    all_instances: _builtins.bool
     """All services with all instances."""
-    names: builtins.bool
+    names: _builtins.bool
     """All services, with counts but without instances."""
-    at_least_revision: builtins.int
+    at_least_revision: _builtins.int
     """The member waits until its view has reached at least this revision; 0 means do not wait. When you resume a watch on
     another member, pass the last revision that you received, so that the state never moves backwards.
     """
-    nodes: builtins.bool
+    nodes: _builtins.bool
     """With all_instances or names: also the reserved service "/nodes"."""
-    @property
-    def known(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownService]:
-        """Services that the watcher has from an earlier watch, on any member; at most 10,000. The watch sends only what has
-        changed in those that it lists in `resumed`. Not used with `names`.
-        """
-    readable_only: builtins.bool
+    readable_only: _builtins.bool
     """With all_instances or names: leaves out the services that the caller may not read, instead of denying the request.
     Open the watch again after the caller's permissions have changed.
     """
-    from_region: builtins.str
+    from_region: _builtins.str
     """With `service`: as in ResolveRequest."""
-    local_only: builtins.bool
+    local_only: _builtins.bool
     """Sends only this cluster's own instances, without failover. A watch of `names` always does."""
+    @_builtins.property
+    def known(self) -> _containers.RepeatedCompositeFieldContainer[Global___KnownService]:
+        """Services that the watcher has from an earlier watch, on any member; at most 10,000. The watch sends only what has
+        changed in those that it lists in `resumed`. Not used with `names`.
+        """
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        service: builtins.str = ...,
-        all_instances: builtins.bool = ...,
-        names: builtins.bool = ...,
-        at_least_revision: builtins.int = ...,
-        nodes: builtins.bool = ...,
-        known: collections.abc.Iterable[global___KnownService] | None = ...,
-        readable_only: builtins.bool = ...,
-        from_region: builtins.str = ...,
-        local_only: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        all_instances: _builtins.bool = ...,
+        names: _builtins.bool = ...,
+        at_least_revision: _builtins.int = ...,
+        nodes: _builtins.bool = ...,
+        known: _abc.Iterable[Global___KnownService] | None = ...,
+        readable_only: _builtins.bool = ...,
+        from_region: _builtins.str = ...,
+        local_only: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["all_instances", b"all_instances", "names", b"names", "scope", b"scope", "service", b"service"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "from_region", b"from_region", "known", b"known", "local_only", b"local_only", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["scope", b"scope"]) -> typing_extensions.Literal["service", "all_instances", "names"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["all_instances", b"all_instances", "names", b"names", "scope", b"scope", "service", b"service"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "from_region", b"from_region", "known", b"known", "local_only", b"local_only", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_scope: _TypeAlias = _typing.Literal["service", "all_instances", "names"]  # noqa: Y015
+    _WhichOneofArgType_scope: _TypeAlias = _typing.Literal["scope", b"scope"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_scope) -> _WhichOneofReturnType_scope | None: ...
 
-global___WatchServicesRequest = WatchServicesRequest
+Global___WatchServicesRequest: _TypeAlias = WatchServicesRequest  # noqa: Y015
 
-@typing_extensions.final
-class KnownService(google.protobuf.message.Message):
+@_typing.final
+class KnownService(_message.Message):
     """Identifies the state that a watcher has of a service."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    CHECKSUM_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    revision: builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    CHECKSUM_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    revision: _builtins.int
     """The `last_change_revision` of the service's last summary."""
-    checksum: builtins.int
+    checksum: _builtins.int
     """The `checksum` of the last message about the service."""
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        revision: builtins.int = ...,
-        checksum: builtins.int = ...,
+        service: _builtins.str = ...,
+        revision: _builtins.int = ...,
+        checksum: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["checksum", b"checksum", "revision", b"revision", "service", b"service"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checksum", b"checksum", "revision", b"revision", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KnownService = KnownService
+Global___KnownService: _TypeAlias = KnownService  # noqa: Y015
 
-@typing_extensions.final
-class WatchServicesResponse(google.protobuf.message.Message):
+@_typing.final
+class WatchServicesResponse(_message.Message):
     """The stream first sends all existing instances and services, in one or more messages, and then `complete`. Changes to
     an instance in quick succession may be coalesced, but the newest state is always sent.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REVISION_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    REMOVED_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    SERVICES_REMOVED_FIELD_NUMBER: builtins.int
-    COMPLETE_FIELD_NUMBER: builtins.int
-    RESUMED_FIELD_NUMBER: builtins.int
-    CHECKSUM_FIELD_NUMBER: builtins.int
-    revision: builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    REMOVED_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    SERVICES_REMOVED_FIELD_NUMBER: _builtins.int
+    COMPLETE_FIELD_NUMBER: _builtins.int
+    RESUMED_FIELD_NUMBER: _builtins.int
+    CHECKSUM_FIELD_NUMBER: _builtins.int
+    revision: _builtins.int
     """The revision that the state reflects, once `complete` has been sent."""
-    @property
-    def instances(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceState]:
-        """New or changed instances of any status, including draining ones."""
-    @property
-    def removed(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___InstanceRef]:
-        """Instances that were removed."""
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ServiceSummary]:
-        """New or changed services: counts, protection and policy."""
-    @property
-    def services_removed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Services that were deleted."""
-    complete: builtins.bool
+    complete: _builtins.bool
     """The end-of-snapshot marker: the initial state has been sent."""
-    @property
-    def resumed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Only in the first message: the services of `known` whose state the watcher keeps, and to which later messages
-        apply. It discards the others, which are sent in full if they still exist.
-        """
-    checksum: builtins.int
+    checksum: _builtins.int
     """With a summary in `services`: identifies the state of that service after this message. It is 0 while a large change
     continues in the next message, and the service cannot be resumed from there.
     """
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedCompositeFieldContainer[Global___InstanceState]:
+        """New or changed instances of any status, including draining ones."""
+
+    @_builtins.property
+    def removed(self) -> _containers.RepeatedCompositeFieldContainer[Global___InstanceRef]:
+        """Instances that were removed."""
+
+    @_builtins.property
+    def services(self) -> _containers.RepeatedCompositeFieldContainer[Global___ServiceSummary]:
+        """New or changed services: counts, protection and policy."""
+
+    @_builtins.property
+    def services_removed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Services that were deleted."""
+
+    @_builtins.property
+    def resumed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only in the first message: the services of `known` whose state the watcher keeps, and to which later messages
+        apply. It discards the others, which are sent in full if they still exist.
+        """
+
     def __init__(
         self,
         *,
-        revision: builtins.int = ...,
-        instances: collections.abc.Iterable[global___InstanceState] | None = ...,
-        removed: collections.abc.Iterable[global___InstanceRef] | None = ...,
-        services: collections.abc.Iterable[global___ServiceSummary] | None = ...,
-        services_removed: collections.abc.Iterable[builtins.str] | None = ...,
-        complete: builtins.bool = ...,
-        resumed: collections.abc.Iterable[builtins.str] | None = ...,
-        checksum: builtins.int = ...,
+        revision: _builtins.int = ...,
+        instances: _abc.Iterable[Global___InstanceState] | None = ...,
+        removed: _abc.Iterable[Global___InstanceRef] | None = ...,
+        services: _abc.Iterable[Global___ServiceSummary] | None = ...,
+        services_removed: _abc.Iterable[_builtins.str] | None = ...,
+        complete: _builtins.bool = ...,
+        resumed: _abc.Iterable[_builtins.str] | None = ...,
+        checksum: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["checksum", b"checksum", "complete", b"complete", "instances", b"instances", "removed", b"removed", "resumed", b"resumed", "revision", b"revision", "services", b"services", "services_removed", b"services_removed"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checksum", b"checksum", "complete", b"complete", "instances", b"instances", "removed", b"removed", "resumed", b"resumed", "revision", b"revision", "services", b"services", "services_removed", b"services_removed"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchServicesResponse = WatchServicesResponse
+Global___WatchServicesResponse: _TypeAlias = WatchServicesResponse  # noqa: Y015

@@ -16,158 +16,189 @@ service "/nodes", whose `node` is the node's name in lower case and whose `id` i
 While a service fails over (see ServicePolicy), Resolve and watches also return the healthy instances of the target. Their node
 begins with the target's name and a slash. They cannot be changed through this service.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.discovery_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import discovery_pb2 as _discovery_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class DiscoveryStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Register: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.RegisterRequest,
-        store_client.v1.discovery_pb2.RegisterResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> DiscoveryAsyncStub: ...
+    Register: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.RegisterRequest, _discovery_pb2.RegisterResponse]
     """Registers an instance, or replaces the instance with the same identity, in one replicated command. For an ephemeral
     instance, this also counts as a heartbeat.
     """
-    Deregister: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.DeregisterRequest,
-        store_client.v1.discovery_pb2.DeregisterResponse,
-    ]
+    Deregister: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.DeregisterRequest, _discovery_pb2.DeregisterResponse]
     """Removes an instance and its checks. Succeeds even if the instance does not exist."""
-    UpdateInstance: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.UpdateInstanceRequest,
-        store_client.v1.discovery_pb2.UpdateInstanceResponse,
-    ]
+    UpdateInstance: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.UpdateInstanceRequest, _discovery_pb2.UpdateInstanceResponse]
     """Updates some fields of an instance, such as draining and weight. Fails with NOT_FOUND/INSTANCE_NOT_FOUND if the
     instance does not exist. Without `ref.registration`, draining and weight are an operator's: see InstanceOverride.
     """
-    Heartbeat: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.HeartbeatRequest,
-        store_client.v1.discovery_pb2.HeartbeatResponse,
-    ]
+    Heartbeat: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.HeartbeatRequest, _discovery_pb2.HeartbeatResponse]
     """Sends a heartbeat for one or more instances. Causes no write unless an instance has expired."""
-    HeartbeatStream: grpc.StreamStreamMultiCallable[
-        store_client.v1.discovery_pb2.HeartbeatRequest,
-        store_client.v1.discovery_pb2.HeartbeatResponse,
-    ]
+    HeartbeatStream: _grpc.StreamStreamMultiCallable[_discovery_pb2.HeartbeatRequest, _discovery_pb2.HeartbeatResponse]
     """Sends heartbeats over one stream. Responses arrive in request order."""
-    UpdateCheck: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.UpdateCheckRequest,
-        store_client.v1.discovery_pb2.UpdateCheckResponse,
-    ]
+    UpdateCheck: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.UpdateCheckRequest, _discovery_pb2.UpdateCheckResponse]
     """Reports the status of a check of the kind `reported`. Causes no write if nothing has changed."""
-    SetPolicy: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.SetPolicyRequest,
-        store_client.v1.discovery_pb2.SetPolicyResponse,
-    ]
+    SetPolicy: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.SetPolicyRequest, _discovery_pb2.SetPolicyResponse]
     """Sets or clears the policy of a service; the service need not have instances."""
-    ForgetService: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.ForgetServiceRequest,
-        store_client.v1.discovery_pb2.ForgetServiceResponse,
-    ]
+    ForgetService: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.ForgetServiceRequest, _discovery_pb2.ForgetServiceResponse]
     """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
     instances.
     """
-    ListServices: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.ListServicesRequest,
-        store_client.v1.discovery_pb2.ListServicesResponse,
-    ]
+    ListServices: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.ListServicesRequest, _discovery_pb2.ListServicesResponse]
     """Lists the services of a namespace with their instance counts, sorted by name."""
-    Resolve: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.discovery_pb2.ResolveRequest,
-        store_client.v1.discovery_pb2.ResolveResponse,
-    ]
+    Resolve: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.ResolveRequest, _discovery_pb2.ResolveResponse]
     """Returns the instances of a service that match the request's filters."""
-    WatchServices: grpc.UnaryStreamMultiCallable[
-        store_client.v1.discovery_pb2.WatchServicesRequest,
-        store_client.v1.discovery_pb2.WatchServicesResponse,
-    ]
+    WatchServices: _grpc.UnaryStreamMultiCallable[_discovery_pb2.WatchServicesRequest, _discovery_pb2.WatchServicesResponse]
     """Streams the current state, an end-of-snapshot marker, and then each change."""
 
-class DiscoveryServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class DiscoveryAsyncStub(DiscoveryStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Register: _aio.UnaryUnaryMultiCallable[_discovery_pb2.RegisterRequest, _discovery_pb2.RegisterResponse]  # type: ignore[assignment]
+    """Registers an instance, or replaces the instance with the same identity, in one replicated command. For an ephemeral
+    instance, this also counts as a heartbeat.
+    """
+    Deregister: _aio.UnaryUnaryMultiCallable[_discovery_pb2.DeregisterRequest, _discovery_pb2.DeregisterResponse]  # type: ignore[assignment]
+    """Removes an instance and its checks. Succeeds even if the instance does not exist."""
+    UpdateInstance: _aio.UnaryUnaryMultiCallable[_discovery_pb2.UpdateInstanceRequest, _discovery_pb2.UpdateInstanceResponse]  # type: ignore[assignment]
+    """Updates some fields of an instance, such as draining and weight. Fails with NOT_FOUND/INSTANCE_NOT_FOUND if the
+    instance does not exist. Without `ref.registration`, draining and weight are an operator's: see InstanceOverride.
+    """
+    Heartbeat: _aio.UnaryUnaryMultiCallable[_discovery_pb2.HeartbeatRequest, _discovery_pb2.HeartbeatResponse]  # type: ignore[assignment]
+    """Sends a heartbeat for one or more instances. Causes no write unless an instance has expired."""
+    HeartbeatStream: _aio.StreamStreamMultiCallable[_discovery_pb2.HeartbeatRequest, _discovery_pb2.HeartbeatResponse]  # type: ignore[assignment]
+    """Sends heartbeats over one stream. Responses arrive in request order."""
+    UpdateCheck: _aio.UnaryUnaryMultiCallable[_discovery_pb2.UpdateCheckRequest, _discovery_pb2.UpdateCheckResponse]  # type: ignore[assignment]
+    """Reports the status of a check of the kind `reported`. Causes no write if nothing has changed."""
+    SetPolicy: _aio.UnaryUnaryMultiCallable[_discovery_pb2.SetPolicyRequest, _discovery_pb2.SetPolicyResponse]  # type: ignore[assignment]
+    """Sets or clears the policy of a service; the service need not have instances."""
+    ForgetService: _aio.UnaryUnaryMultiCallable[_discovery_pb2.ForgetServiceRequest, _discovery_pb2.ForgetServiceResponse]  # type: ignore[assignment]
+    """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
+    instances.
+    """
+    ListServices: _aio.UnaryUnaryMultiCallable[_discovery_pb2.ListServicesRequest, _discovery_pb2.ListServicesResponse]  # type: ignore[assignment]
+    """Lists the services of a namespace with their instance counts, sorted by name."""
+    Resolve: _aio.UnaryUnaryMultiCallable[_discovery_pb2.ResolveRequest, _discovery_pb2.ResolveResponse]  # type: ignore[assignment]
+    """Returns the instances of a service that match the request's filters."""
+    WatchServices: _aio.UnaryStreamMultiCallable[_discovery_pb2.WatchServicesRequest, _discovery_pb2.WatchServicesResponse]  # type: ignore[assignment]
+    """Streams the current state, an end-of-snapshot marker, and then each change."""
+
+class DiscoveryServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Register(
         self,
-        request: store_client.v1.discovery_pb2.RegisterRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.RegisterResponse:
+        request: _discovery_pb2.RegisterRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.RegisterResponse, _abc.Awaitable[_discovery_pb2.RegisterResponse]]:
         """Registers an instance, or replaces the instance with the same identity, in one replicated command. For an ephemeral
         instance, this also counts as a heartbeat.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Deregister(
         self,
-        request: store_client.v1.discovery_pb2.DeregisterRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.DeregisterResponse:
+        request: _discovery_pb2.DeregisterRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.DeregisterResponse, _abc.Awaitable[_discovery_pb2.DeregisterResponse]]:
         """Removes an instance and its checks. Succeeds even if the instance does not exist."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def UpdateInstance(
         self,
-        request: store_client.v1.discovery_pb2.UpdateInstanceRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.UpdateInstanceResponse:
+        request: _discovery_pb2.UpdateInstanceRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.UpdateInstanceResponse, _abc.Awaitable[_discovery_pb2.UpdateInstanceResponse]]:
         """Updates some fields of an instance, such as draining and weight. Fails with NOT_FOUND/INSTANCE_NOT_FOUND if the
         instance does not exist. Without `ref.registration`, draining and weight are an operator's: see InstanceOverride.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Heartbeat(
         self,
-        request: store_client.v1.discovery_pb2.HeartbeatRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.HeartbeatResponse:
+        request: _discovery_pb2.HeartbeatRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.HeartbeatResponse, _abc.Awaitable[_discovery_pb2.HeartbeatResponse]]:
         """Sends a heartbeat for one or more instances. Causes no write unless an instance has expired."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def HeartbeatStream(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.discovery_pb2.HeartbeatRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.discovery_pb2.HeartbeatResponse]:
+        request_iterator: _MaybeAsyncIterator[_discovery_pb2.HeartbeatRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_discovery_pb2.HeartbeatResponse], _abc.AsyncIterator[_discovery_pb2.HeartbeatResponse]]:
         """Sends heartbeats over one stream. Responses arrive in request order."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def UpdateCheck(
         self,
-        request: store_client.v1.discovery_pb2.UpdateCheckRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.UpdateCheckResponse:
+        request: _discovery_pb2.UpdateCheckRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.UpdateCheckResponse, _abc.Awaitable[_discovery_pb2.UpdateCheckResponse]]:
         """Reports the status of a check of the kind `reported`. Causes no write if nothing has changed."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def SetPolicy(
         self,
-        request: store_client.v1.discovery_pb2.SetPolicyRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.SetPolicyResponse:
+        request: _discovery_pb2.SetPolicyRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.SetPolicyResponse, _abc.Awaitable[_discovery_pb2.SetPolicyResponse]]:
         """Sets or clears the policy of a service; the service need not have instances."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ForgetService(
         self,
-        request: store_client.v1.discovery_pb2.ForgetServiceRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.ForgetServiceResponse:
+        request: _discovery_pb2.ForgetServiceRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.ForgetServiceResponse, _abc.Awaitable[_discovery_pb2.ForgetServiceResponse]]:
         """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
         instances.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListServices(
         self,
-        request: store_client.v1.discovery_pb2.ListServicesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.ListServicesResponse:
+        request: _discovery_pb2.ListServicesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.ListServicesResponse, _abc.Awaitable[_discovery_pb2.ListServicesResponse]]:
         """Lists the services of a namespace with their instance counts, sorted by name."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Resolve(
         self,
-        request: store_client.v1.discovery_pb2.ResolveRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.discovery_pb2.ResolveResponse:
+        request: _discovery_pb2.ResolveRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_discovery_pb2.ResolveResponse, _abc.Awaitable[_discovery_pb2.ResolveResponse]]:
         """Returns the instances of a service that match the request's filters."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def WatchServices(
         self,
-        request: store_client.v1.discovery_pb2.WatchServicesRequest,
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.discovery_pb2.WatchServicesResponse]:
+        request: _discovery_pb2.WatchServicesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_discovery_pb2.WatchServicesResponse], _abc.AsyncIterator[_discovery_pb2.WatchServicesResponse]]:
         """Streams the current state, an end-of-snapshot marker, and then each change."""
 
-def add_DiscoveryServicer_to_server(servicer: DiscoveryServicer, server: grpc.Server) -> None: ...
+def add_DiscoveryServicer_to_server(servicer: DiscoveryServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

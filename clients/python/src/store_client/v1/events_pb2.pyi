@@ -8,33 +8,34 @@ entry or a secret.
 Events are derived from the revision history, so they are available until that is compacted. A caller receives only
 the events of data that it may read.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.access_pb2
-import store_client.v1.common_pb2
-import store_client.v1.config_pb2
-import store_client.v1.discovery_pb2
-import store_client.v1.review_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import access_pb2 as _access_pb2
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import config_pb2 as _config_pb2
+from store_client.v1 import discovery_pb2 as _discovery_pb2
+from store_client.v1 import review_pb2 as _review_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _EventKind:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _EventKindEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_EventKind.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     EVENT_KIND_UNSPECIFIED: _EventKind.ValueType  # 0
     EVENT_KIND_KEY: _EventKind.ValueType  # 1
     """A key."""
@@ -69,14 +70,14 @@ EVENT_KIND_LOCK: EventKind.ValueType  # 6
 """A lock, semaphore, election, barrier or latch."""
 EVENT_KIND_ACCESS: EventKind.ValueType  # 7
 """A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default"."""
-global___EventKind = EventKind
+Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _EventAction:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _EventActionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_EventAction.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _EventActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventAction.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     EVENT_ACTION_UNSPECIFIED: _EventAction.ValueType  # 0
     EVENT_ACTION_CREATED: _EventAction.ValueType  # 1
     """Created or registered."""
@@ -131,375 +132,429 @@ EVENT_ACTION_SUBMITTED: EventAction.ValueType  # 14
 EVENT_ACTION_APPROVED: EventAction.ValueType  # 15
 EVENT_ACTION_REJECTED: EventAction.ValueType  # 16
 EVENT_ACTION_WITHDRAWN: EventAction.ValueType  # 17
-global___EventAction = EventAction
+Global___EventAction: _TypeAlias = EventAction  # noqa: Y015
 
-@typing_extensions.final
-class ChangeEvent(google.protobuf.message.Message):
+@_typing.final
+class ChangeEvent(_message.Message):
     """One change."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class KeyDetails(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class KeyDetails(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VERSION_FIELD_NUMBER: builtins.int
-        SIZE_BYTES_FIELD_NUMBER: builtins.int
-        LEASE_ID_FIELD_NUMBER: builtins.int
-        key: builtins.bytes
+        KEY_FIELD_NUMBER: _builtins.int
+        VERSION_FIELD_NUMBER: _builtins.int
+        SIZE_BYTES_FIELD_NUMBER: _builtins.int
+        LEASE_ID_FIELD_NUMBER: _builtins.int
+        key: _builtins.bytes
         """The exact key."""
-        version: builtins.int
+        version: _builtins.int
         """The version, the size of the value and the lease after the change; 0 after a deletion."""
-        size_bytes: builtins.int
-        lease_id: builtins.int
+        size_bytes: _builtins.int
+        lease_id: _builtins.int
         def __init__(
             self,
             *,
-            key: builtins.bytes = ...,
-            version: builtins.int = ...,
-            size_bytes: builtins.int = ...,
-            lease_id: builtins.int = ...,
+            key: _builtins.bytes = ...,
+            version: _builtins.int = ...,
+            size_bytes: _builtins.int = ...,
+            lease_id: _builtins.int = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "lease_id", b"lease_id", "size_bytes", b"size_bytes", "version", b"version"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "lease_id", b"lease_id", "size_bytes", b"size_bytes", "version", b"version"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    @typing_extensions.final
-    class InstanceDetails(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class InstanceDetails(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        NODE_FIELD_NUMBER: builtins.int
-        ID_FIELD_NUMBER: builtins.int
-        ADDRESS_FIELD_NUMBER: builtins.int
-        WEIGHT_FIELD_NUMBER: builtins.int
-        PREVIOUS_WEIGHT_FIELD_NUMBER: builtins.int
-        CHECK_FIELD_NUMBER: builtins.int
-        STATUS_FIELD_NUMBER: builtins.int
-        OUTPUT_FIELD_NUMBER: builtins.int
-        node: builtins.str
-        id: builtins.str
-        address: builtins.str
+        NODE_FIELD_NUMBER: _builtins.int
+        ID_FIELD_NUMBER: _builtins.int
+        ADDRESS_FIELD_NUMBER: _builtins.int
+        WEIGHT_FIELD_NUMBER: _builtins.int
+        PREVIOUS_WEIGHT_FIELD_NUMBER: _builtins.int
+        CHECK_FIELD_NUMBER: _builtins.int
+        STATUS_FIELD_NUMBER: _builtins.int
+        OUTPUT_FIELD_NUMBER: _builtins.int
+        node: _builtins.str
+        id: _builtins.str
+        address: _builtins.str
         """For SERVICE: the address and the weight; empty and 0 if the history no longer has them."""
-        weight: builtins.int
-        previous_weight: builtins.int
+        weight: _builtins.int
+        previous_weight: _builtins.int
         """For SERVICE: the weight before the change, if the weight changed."""
-        check: builtins.str
+        check: _builtins.str
         """For HEALTH: the name of the check, or "heartbeat"."""
-        status: store_client.v1.discovery_pb2.HealthStatus.ValueType
+        status: _discovery_pb2.HealthStatus.ValueType
         """For HEALTH: the new status of the check."""
-        output: builtins.str
+        output: _builtins.str
         """For HEALTH: the first 256 characters of the check's output."""
         def __init__(
             self,
             *,
-            node: builtins.str = ...,
-            id: builtins.str = ...,
-            address: builtins.str = ...,
-            weight: builtins.int = ...,
-            previous_weight: builtins.int | None = ...,
-            check: builtins.str = ...,
-            status: store_client.v1.discovery_pb2.HealthStatus.ValueType = ...,
-            output: builtins.str = ...,
+            node: _builtins.str = ...,
+            id: _builtins.str = ...,
+            address: _builtins.str = ...,
+            weight: _builtins.int = ...,
+            previous_weight: _builtins.int | None = ...,
+            check: _builtins.str = ...,
+            status: _discovery_pb2.HealthStatus.ValueType = ...,
+            output: _builtins.str = ...,
         ) -> None: ...
-        def HasField(self, field_name: typing_extensions.Literal["_previous_weight", b"_previous_weight", "previous_weight", b"previous_weight"]) -> builtins.bool: ...
-        def ClearField(self, field_name: typing_extensions.Literal["_previous_weight", b"_previous_weight", "address", b"address", "check", b"check", "id", b"id", "node", b"node", "output", b"output", "previous_weight", b"previous_weight", "status", b"status", "weight", b"weight"]) -> None: ...
-        def WhichOneof(self, oneof_group: typing_extensions.Literal["_previous_weight", b"_previous_weight"]) -> typing_extensions.Literal["previous_weight"] | None: ...
+        _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_weight", b"_previous_weight", "previous_weight", b"previous_weight"]  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_weight", b"_previous_weight", "address", b"address", "check", b"check", "id", b"id", "node", b"node", "output", b"output", "previous_weight", b"previous_weight", "status", b"status", "weight", b"weight"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        _WhichOneofReturnType__previous_weight: _TypeAlias = _typing.Literal["previous_weight"]  # noqa: Y015
+        _WhichOneofArgType__previous_weight: _TypeAlias = _typing.Literal["_previous_weight", b"_previous_weight"]  # noqa: Y015
+        def WhichOneof(self, oneof_group: _WhichOneofArgType__previous_weight) -> _WhichOneofReturnType__previous_weight | None: ...
 
-    @typing_extensions.final
-    class ConfigDetails(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class ConfigDetails(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        VERSION_FIELD_NUMBER: builtins.int
-        FROM_VERSION_FIELD_NUMBER: builtins.int
-        AUTHOR_FIELD_NUMBER: builtins.int
-        COMMENT_FIELD_NUMBER: builtins.int
-        REVIEW_FIELD_NUMBER: builtins.int
-        REQUEST_FIELD_NUMBER: builtins.int
-        version: builtins.int
+        VERSION_FIELD_NUMBER: _builtins.int
+        FROM_VERSION_FIELD_NUMBER: _builtins.int
+        AUTHOR_FIELD_NUMBER: _builtins.int
+        COMMENT_FIELD_NUMBER: _builtins.int
+        REVIEW_FIELD_NUMBER: _builtins.int
+        REQUEST_FIELD_NUMBER: _builtins.int
+        version: _builtins.int
         """The version of the entry; 0 for a schema or a retention policy."""
-        from_version: builtins.int
+        from_version: _builtins.int
         """For ROLLED_BACK: the version whose content was published again."""
-        author: builtins.str
+        author: _builtins.str
         """The author and the reason that the publisher gave."""
-        comment: builtins.str
-        @property
-        def review(self) -> store_client.v1.config_pb2.ConfigReview:
+        comment: _builtins.str
+        @_builtins.property
+        def review(self) -> _config_pb2.ConfigReview:
             """For a write that was approved or that overrode a rule: the request with its approver, or the reason."""
-        @property
-        def request(self) -> store_client.v1.review_pb2.ChangeRequest:
+
+        @_builtins.property
+        def request(self) -> _review_pb2.ChangeRequest:
             """For the part "request", without its times. The caller may read all its targets."""
+
         def __init__(
             self,
             *,
-            version: builtins.int = ...,
-            from_version: builtins.int = ...,
-            author: builtins.str = ...,
-            comment: builtins.str = ...,
-            review: store_client.v1.config_pb2.ConfigReview | None = ...,
-            request: store_client.v1.review_pb2.ChangeRequest | None = ...,
+            version: _builtins.int = ...,
+            from_version: _builtins.int = ...,
+            author: _builtins.str = ...,
+            comment: _builtins.str = ...,
+            review: _config_pb2.ConfigReview | None = ...,
+            request: _review_pb2.ChangeRequest | None = ...,
         ) -> None: ...
-        def HasField(self, field_name: typing_extensions.Literal["_request", b"_request", "_review", b"_review", "request", b"request", "review", b"review"]) -> builtins.bool: ...
-        def ClearField(self, field_name: typing_extensions.Literal["_request", b"_request", "_review", b"_review", "author", b"author", "comment", b"comment", "from_version", b"from_version", "request", b"request", "review", b"review", "version", b"version"]) -> None: ...
-        @typing.overload
-        def WhichOneof(self, oneof_group: typing_extensions.Literal["_request", b"_request"]) -> typing_extensions.Literal["request"] | None: ...
-        @typing.overload
-        def WhichOneof(self, oneof_group: typing_extensions.Literal["_review", b"_review"]) -> typing_extensions.Literal["review"] | None: ...
+        _HasFieldArgType: _TypeAlias = _typing.Literal["_request", b"_request", "_review", b"_review", "request", b"request", "review", b"review"]  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["_request", b"_request", "_review", b"_review", "author", b"author", "comment", b"comment", "from_version", b"from_version", "request", b"request", "review", b"review", "version", b"version"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        _WhichOneofReturnType__request: _TypeAlias = _typing.Literal["request"]  # noqa: Y015
+        _WhichOneofArgType__request: _TypeAlias = _typing.Literal["_request", b"_request"]  # noqa: Y015
+        _WhichOneofReturnType__review: _TypeAlias = _typing.Literal["review"]  # noqa: Y015
+        _WhichOneofArgType__review: _TypeAlias = _typing.Literal["_review", b"_review"]  # noqa: Y015
+        @_typing.overload
+        def WhichOneof(self, oneof_group: _WhichOneofArgType__request) -> _WhichOneofReturnType__request | None: ...
+        @_typing.overload
+        def WhichOneof(self, oneof_group: _WhichOneofArgType__review) -> _WhichOneofReturnType__review | None: ...
 
-    @typing_extensions.final
-    class LockDetails(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LockDetails(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        OWNER_FIELD_NUMBER: builtins.int
-        TOKEN_FIELD_NUMBER: builtins.int
-        REMAINING_FIELD_NUMBER: builtins.int
-        owner: builtins.str
-        token: builtins.int
+        OWNER_FIELD_NUMBER: _builtins.int
+        TOKEN_FIELD_NUMBER: _builtins.int
+        REMAINING_FIELD_NUMBER: _builtins.int
+        owner: _builtins.str
+        token: _builtins.int
         """The fencing token of the owner's position in the queue; 0 for a barrier or a latch."""
-        remaining: builtins.int
+        remaining: _builtins.int
         """For a latch: the number of remaining countdowns."""
         def __init__(
             self,
             *,
-            owner: builtins.str = ...,
-            token: builtins.int = ...,
-            remaining: builtins.int = ...,
+            owner: _builtins.str = ...,
+            token: _builtins.int = ...,
+            remaining: _builtins.int = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["owner", b"owner", "remaining", b"remaining", "token", b"token"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["owner", b"owner", "remaining", b"remaining", "token", b"token"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    @typing_extensions.final
-    class AccessDetails(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class AccessDetails(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        ROLES_FIELD_NUMBER: builtins.int
-        MODE_FIELD_NUMBER: builtins.int
-        @property
-        def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-            """For a user or a token: its roles after the change."""
-        mode: store_client.v1.access_pb2.AccessMode.ValueType
+        ROLES_FIELD_NUMBER: _builtins.int
+        MODE_FIELD_NUMBER: _builtins.int
+        mode: _access_pb2.AccessMode.ValueType
         """For the part "mode": the new mode."""
+        @_builtins.property
+        def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+            """For a user or a token: its roles after the change."""
+
         def __init__(
             self,
             *,
-            roles: collections.abc.Iterable[builtins.str] | None = ...,
-            mode: store_client.v1.access_pb2.AccessMode.ValueType | None = ...,
+            roles: _abc.Iterable[_builtins.str] | None = ...,
+            mode: _access_pb2.AccessMode.ValueType | None = ...,
         ) -> None: ...
-        def HasField(self, field_name: typing_extensions.Literal["_mode", b"_mode", "mode", b"mode"]) -> builtins.bool: ...
-        def ClearField(self, field_name: typing_extensions.Literal["_mode", b"_mode", "mode", b"mode", "roles", b"roles"]) -> None: ...
-        def WhichOneof(self, oneof_group: typing_extensions.Literal["_mode", b"_mode"]) -> typing_extensions.Literal["mode"] | None: ...
+        _HasFieldArgType: _TypeAlias = _typing.Literal["_mode", b"_mode", "mode", b"mode"]  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["_mode", b"_mode", "mode", b"mode", "roles", b"roles"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        _WhichOneofReturnType__mode: _TypeAlias = _typing.Literal["mode"]  # noqa: Y015
+        _WhichOneofArgType__mode: _TypeAlias = _typing.Literal["_mode", b"_mode"]  # noqa: Y015
+        def WhichOneof(self, oneof_group: _WhichOneofArgType__mode) -> _WhichOneofReturnType__mode | None: ...
 
-    REVISION_FIELD_NUMBER: builtins.int
-    AT_MS_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    ACTION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    PART_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    INSTANCE_FIELD_NUMBER: builtins.int
-    CONFIG_FIELD_NUMBER: builtins.int
-    LOCK_FIELD_NUMBER: builtins.int
-    ACCESS_FIELD_NUMBER: builtins.int
-    revision: builtins.int
-    at_ms: builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    AT_MS_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    ACTION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    PART_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    INSTANCE_FIELD_NUMBER: _builtins.int
+    CONFIG_FIELD_NUMBER: _builtins.int
+    LOCK_FIELD_NUMBER: _builtins.int
+    ACCESS_FIELD_NUMBER: _builtins.int
+    revision: _builtins.int
+    at_ms: _builtins.int
     """The leader's time of the change, in ms since 1970."""
-    namespace: builtins.str
-    kind: global___EventKind.ValueType
-    action: global___EventAction.ValueType
-    name: builtins.str
+    namespace: _builtins.str
+    kind: Global___EventKind.ValueType
+    action: Global___EventAction.ValueType
+    name: _builtins.str
     """The key (with U+FFFD for bytes that are not UTF-8), the service, GROUP/NAME of a configuration entry, the service of
     a traffic policy, the lock, the user, the role, the token, or the namespace of a quota.
     """
-    principal: builtins.str
+    principal: _builtins.str
     """The principal that made the change, or a job such as `system:lease`; empty means "anonymous". For a write that a
     change request has released, it is the requester.
     """
-    part: builtins.str
+    part: _builtins.str
     """Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema"
     or "retention", where the name GROUP/ means the whole group. LOCK: "barrier" or "latch". ACCESS: "user", "role",
     "token", "quota" or "mode". A change request is CONFIG with the part "request", and has the name of its first target.
     """
-    @property
-    def key(self) -> global___ChangeEvent.KeyDetails:
+    @_builtins.property
+    def key(self) -> Global___ChangeEvent.KeyDetails:
         """For KEY."""
-    @property
-    def instance(self) -> global___ChangeEvent.InstanceDetails:
+
+    @_builtins.property
+    def instance(self) -> Global___ChangeEvent.InstanceDetails:
         """For HEALTH, and for SERVICE with the part "instance"."""
-    @property
-    def config(self) -> global___ChangeEvent.ConfigDetails:
+
+    @_builtins.property
+    def config(self) -> Global___ChangeEvent.ConfigDetails:
         """For CONFIG and TRAFFIC."""
-    @property
-    def lock(self) -> global___ChangeEvent.LockDetails:
+
+    @_builtins.property
+    def lock(self) -> Global___ChangeEvent.LockDetails:
         """For LOCK."""
-    @property
-    def access(self) -> global___ChangeEvent.AccessDetails:
+
+    @_builtins.property
+    def access(self) -> Global___ChangeEvent.AccessDetails:
         """For ACCESS."""
+
     def __init__(
         self,
         *,
-        revision: builtins.int = ...,
-        at_ms: builtins.int = ...,
-        namespace: builtins.str = ...,
-        kind: global___EventKind.ValueType = ...,
-        action: global___EventAction.ValueType = ...,
-        name: builtins.str = ...,
-        principal: builtins.str = ...,
-        part: builtins.str = ...,
-        key: global___ChangeEvent.KeyDetails | None = ...,
-        instance: global___ChangeEvent.InstanceDetails | None = ...,
-        config: global___ChangeEvent.ConfigDetails | None = ...,
-        lock: global___ChangeEvent.LockDetails | None = ...,
-        access: global___ChangeEvent.AccessDetails | None = ...,
+        revision: _builtins.int = ...,
+        at_ms: _builtins.int = ...,
+        namespace: _builtins.str = ...,
+        kind: Global___EventKind.ValueType = ...,
+        action: Global___EventAction.ValueType = ...,
+        name: _builtins.str = ...,
+        principal: _builtins.str = ...,
+        part: _builtins.str = ...,
+        key: Global___ChangeEvent.KeyDetails | None = ...,
+        instance: Global___ChangeEvent.InstanceDetails | None = ...,
+        config: Global___ChangeEvent.ConfigDetails | None = ...,
+        lock: Global___ChangeEvent.LockDetails | None = ...,
+        access: Global___ChangeEvent.AccessDetails | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["access", b"access", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "lock", b"lock"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["access", b"access", "action", b"action", "at_ms", b"at_ms", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "kind", b"kind", "lock", b"lock", "name", b"name", "namespace", b"namespace", "part", b"part", "principal", b"principal", "revision", b"revision"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["details", b"details"]) -> typing_extensions.Literal["key", "instance", "config", "lock", "access"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["access", b"access", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "lock", b"lock"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["access", b"access", "action", b"action", "at_ms", b"at_ms", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "kind", b"kind", "lock", b"lock", "name", b"name", "namespace", b"namespace", "part", b"part", "principal", b"principal", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_details: _TypeAlias = _typing.Literal["key", "instance", "config", "lock", "access"]  # noqa: Y015
+    _WhichOneofArgType_details: _TypeAlias = _typing.Literal["details", b"details"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_details) -> _WhichOneofReturnType_details | None: ...
 
-global___ChangeEvent = ChangeEvent
+Global___ChangeEvent: _TypeAlias = ChangeEvent  # noqa: Y015
 
-@typing_extensions.final
-class EventFilter(google.protobuf.message.Message):
+@_typing.final
+class EventFilter(_message.Message):
     """Selects events. An event must match all fields."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KINDS_FIELD_NUMBER: builtins.int
-    NAME_CONTAINS_FIELD_NUMBER: builtins.int
-    ALL_NAMESPACES_FIELD_NUMBER: builtins.int
-    @property
-    def kinds(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[global___EventKind.ValueType]:
-        """Empty means all kinds."""
-    name_contains: builtins.str
+    KINDS_FIELD_NUMBER: _builtins.int
+    NAME_CONTAINS_FIELD_NUMBER: _builtins.int
+    ALL_NAMESPACES_FIELD_NUMBER: _builtins.int
+    name_contains: _builtins.str
     """Only events whose name contains this text, ignoring case. At most 4096 characters."""
-    all_namespaces: builtins.bool
+    all_namespaces: _builtins.bool
     """Selects the events of all namespaces. The request must then name no namespace."""
+    @_builtins.property
+    def kinds(self) -> _containers.RepeatedScalarFieldContainer[Global___EventKind.ValueType]:
+        """Empty means all kinds."""
+
     def __init__(
         self,
         *,
-        kinds: collections.abc.Iterable[global___EventKind.ValueType] | None = ...,
-        name_contains: builtins.str = ...,
-        all_namespaces: builtins.bool = ...,
+        kinds: _abc.Iterable[Global___EventKind.ValueType] | None = ...,
+        name_contains: _builtins.str = ...,
+        all_namespaces: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all_namespaces", b"all_namespaces", "kinds", b"kinds", "name_contains", b"name_contains"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_namespaces", b"all_namespaces", "kinds", b"kinds", "name_contains", b"name_contains"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___EventFilter = EventFilter
+Global___EventFilter: _TypeAlias = EventFilter  # noqa: Y015
 
-@typing_extensions.final
-class ListEventsRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListEventsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    FILTER_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    BEFORE_REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    FILTER_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    BEFORE_REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def filter(self) -> global___EventFilter: ...
-    limit: builtins.int
+    limit: _builtins.int
     """The maximum number of events, 1 to 500; 0 means 50."""
-    before_revision: builtins.int
+    before_revision: _builtins.int
     """Only events of earlier revisions; 0 starts at the current revision."""
+    @_builtins.property
+    def filter(self) -> Global___EventFilter: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        filter: global___EventFilter | None = ...,
-        limit: builtins.int = ...,
-        before_revision: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        filter: Global___EventFilter | None = ...,
+        limit: _builtins.int = ...,
+        before_revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["filter", b"filter"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["before_revision", b"before_revision", "filter", b"filter", "limit", b"limit", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["before_revision", b"before_revision", "filter", b"filter", "limit", b"limit", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListEventsRequest = ListEventsRequest
+Global___ListEventsRequest: _TypeAlias = ListEventsRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListEventsResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListEventsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    EVENTS_FIELD_NUMBER: builtins.int
-    NEXT_BEFORE_REVISION_FIELD_NUMBER: builtins.int
-    TRUNCATED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def events(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ChangeEvent]:
-        """Newest revision first. One call stops after reading 40,000 rows or 16 MiB of history, so it can return fewer
-        events than the limit although older ones exist.
-        """
-    next_before_revision: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    EVENTS_FIELD_NUMBER: _builtins.int
+    NEXT_BEFORE_REVISION_FIELD_NUMBER: _builtins.int
+    TRUNCATED_FIELD_NUMBER: _builtins.int
+    next_before_revision: _builtins.int
     """The `before_revision` of the next page; 0 if the history has no older revisions."""
-    truncated: builtins.bool
+    truncated: _builtins.bool
     """The oldest revision in this response is too large for one page, and its other events were left out. Watch returns
     all of them.
     """
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def events(self) -> _containers.RepeatedCompositeFieldContainer[Global___ChangeEvent]:
+        """Newest revision first. One call stops after reading 40,000 rows or 16 MiB of history, so it can return fewer
+        events than the limit although older ones exist.
+        """
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        events: collections.abc.Iterable[global___ChangeEvent] | None = ...,
-        next_before_revision: builtins.int = ...,
-        truncated: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        events: _abc.Iterable[Global___ChangeEvent] | None = ...,
+        next_before_revision: _builtins.int = ...,
+        truncated: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListEventsResponse = ListEventsResponse
+Global___ListEventsResponse: _TypeAlias = ListEventsResponse  # noqa: Y015
 
-@typing_extensions.final
-class WatchEventsRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchEventsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    FILTER_FIELD_NUMBER: builtins.int
-    START_REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    FILTER_FIELD_NUMBER: _builtins.int
+    START_REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def filter(self) -> global___EventFilter: ...
-    start_revision: builtins.int
+    start_revision: _builtins.int
     """First revision to send events for, inclusive; 0 means the one after the current revision. To resume, pass the
     revision of the last response plus one.
     """
+    @_builtins.property
+    def filter(self) -> Global___EventFilter: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        filter: global___EventFilter | None = ...,
-        start_revision: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        filter: Global___EventFilter | None = ...,
+        start_revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["filter", b"filter"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["filter", b"filter", "namespace", b"namespace", "start_revision", b"start_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter", "namespace", b"namespace", "start_revision", b"start_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchEventsRequest = WatchEventsRequest
+Global___WatchEventsRequest: _TypeAlias = WatchEventsRequest  # noqa: Y015
 
-@typing_extensions.final
-class WatchEventsResponse(google.protobuf.message.Message):
+@_typing.final
+class WatchEventsResponse(_message.Message):
     """The first response has no events, and confirms that the watch has started. Later responses without events report
     progress, about every 10 s.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REVISION_FIELD_NUMBER: builtins.int
-    EVENTS_FIELD_NUMBER: builtins.int
-    FRAGMENT_FIELD_NUMBER: builtins.int
-    revision: builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    EVENTS_FIELD_NUMBER: _builtins.int
+    FRAGMENT_FIELD_NUMBER: _builtins.int
+    revision: _builtins.int
     """All events up to and including this revision have been sent, so a watch can always resume after it."""
-    @property
-    def events(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ChangeEvent]:
-        """In revision order."""
-    fragment: builtins.bool
+    fragment: _builtins.bool
     """The events are a part of a large revision, the one after `revision`, and more of it follows. A watch that resumes
     here receives these events again.
     """
+    @_builtins.property
+    def events(self) -> _containers.RepeatedCompositeFieldContainer[Global___ChangeEvent]:
+        """In revision order."""
+
     def __init__(
         self,
         *,
-        revision: builtins.int = ...,
-        events: collections.abc.Iterable[global___ChangeEvent] | None = ...,
-        fragment: builtins.bool = ...,
+        revision: _builtins.int = ...,
+        events: _abc.Iterable[Global___ChangeEvent] | None = ...,
+        fragment: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["events", b"events", "fragment", b"fragment", "revision", b"revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["events", b"events", "fragment", b"fragment", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchEventsResponse = WatchEventsResponse
+Global___WatchEventsResponse: _TypeAlias = WatchEventsResponse  # noqa: Y015

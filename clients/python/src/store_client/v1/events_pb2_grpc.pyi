@@ -8,46 +8,75 @@ entry or a secret.
 Events are derived from the revision history, so they are available until that is compacted. A caller receives only
 the events of data that it may read.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.events_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import events_pb2 as _events_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class EventsStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    List: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.events_pb2.ListEventsRequest,
-        store_client.v1.events_pb2.ListEventsResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> EventsAsyncStub: ...
+    List: _grpc.UnaryUnaryMultiCallable[_events_pb2.ListEventsRequest, _events_pb2.ListEventsResponse]
     """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
     watch from the revision in the header plus one.
     """
-    Watch: grpc.UnaryStreamMultiCallable[
-        store_client.v1.events_pb2.WatchEventsRequest,
-        store_client.v1.events_pb2.WatchEventsResponse,
-    ]
+    Watch: _grpc.UnaryStreamMultiCallable[_events_pb2.WatchEventsRequest, _events_pb2.WatchEventsResponse]
     """Streams events in revision order and without gaps. A slow reader uses bounded memory and misses nothing. Fails with
     OUT_OF_RANGE/COMPACTED if events that it has to send have been compacted.
     """
 
-class EventsServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class EventsAsyncStub(EventsStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    List: _aio.UnaryUnaryMultiCallable[_events_pb2.ListEventsRequest, _events_pb2.ListEventsResponse]  # type: ignore[assignment]
+    """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
+    watch from the revision in the header plus one.
+    """
+    Watch: _aio.UnaryStreamMultiCallable[_events_pb2.WatchEventsRequest, _events_pb2.WatchEventsResponse]  # type: ignore[assignment]
+    """Streams events in revision order and without gaps. A slow reader uses bounded memory and misses nothing. Fails with
+    OUT_OF_RANGE/COMPACTED if events that it has to send have been compacted.
+    """
+
+class EventsServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def List(
         self,
-        request: store_client.v1.events_pb2.ListEventsRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.events_pb2.ListEventsResponse:
+        request: _events_pb2.ListEventsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_events_pb2.ListEventsResponse, _abc.Awaitable[_events_pb2.ListEventsResponse]]:
         """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
         watch from the revision in the header plus one.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Watch(
         self,
-        request: store_client.v1.events_pb2.WatchEventsRequest,
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.events_pb2.WatchEventsResponse]:
+        request: _events_pb2.WatchEventsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_events_pb2.WatchEventsResponse], _abc.AsyncIterator[_events_pb2.WatchEventsResponse]]:
         """Streams events in revision order and without gaps. A slow reader uses bounded memory and misses nothing. Fails with
         OUT_OF_RANGE/COMPACTED if events that it has to send have been compacted.
         """
 
-def add_EventsServicer_to_server(servicer: EventsServicer, server: grpc.Server) -> None: ...
+def add_EventsServicer_to_server(servicer: EventsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -7,682 +7,763 @@ A gateway is a YAML or JSON configuration entry (store.v1.Config) in the group "
 name. It therefore has versions, diffs, rollbacks and canary releases like any entry. Entries in that group are
 validated on publication, through every API. This service returns gateways in parsed form.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.message
-import store_client.v1.common_pb2
-import store_client.v1.config_pb2
-import store_client.v1.traffic_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import config_pb2 as _config_pb2
+from store_client.v1 import traffic_pb2 as _traffic_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 8):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class GatewaySpec(google.protobuf.message.Message):
+@_typing.final
+class GatewaySpec(_message.Message):
     """The definition of a gateway. For `certificate`, `jwt`, `cors`, `max_request_size` and `idle_timeout_ms`, the value
     of a route overrides that of its host, which overrides that of the gateway. The rate limits of all three apply.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GATEWAY_FIELD_NUMBER: builtins.int
-    LISTENERS_FIELD_NUMBER: builtins.int
-    HOSTS_FIELD_NUMBER: builtins.int
-    IDENTITY_FIELD_NUMBER: builtins.int
-    CERTIFICATE_FIELD_NUMBER: builtins.int
-    ISSUERS_FIELD_NUMBER: builtins.int
-    JWT_FIELD_NUMBER: builtins.int
-    CORS_FIELD_NUMBER: builtins.int
-    RATE_LIMITS_FIELD_NUMBER: builtins.int
-    MAX_REQUEST_SIZE_FIELD_NUMBER: builtins.int
-    IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    CONNECTION_IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    TRUSTED_HOPS_FIELD_NUMBER: builtins.int
-    ALLOW_ESCAPED_SLASHES_FIELD_NUMBER: builtins.int
-    KEEP_DOUBLE_SLASHES_FIELD_NUMBER: builtins.int
-    gateway: builtins.str
+    GATEWAY_FIELD_NUMBER: _builtins.int
+    LISTENERS_FIELD_NUMBER: _builtins.int
+    HOSTS_FIELD_NUMBER: _builtins.int
+    IDENTITY_FIELD_NUMBER: _builtins.int
+    CERTIFICATE_FIELD_NUMBER: _builtins.int
+    ISSUERS_FIELD_NUMBER: _builtins.int
+    JWT_FIELD_NUMBER: _builtins.int
+    CORS_FIELD_NUMBER: _builtins.int
+    RATE_LIMITS_FIELD_NUMBER: _builtins.int
+    MAX_REQUEST_SIZE_FIELD_NUMBER: _builtins.int
+    IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    CONNECTION_IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    TRUSTED_HOPS_FIELD_NUMBER: _builtins.int
+    ALLOW_ESCAPED_SLASHES_FIELD_NUMBER: _builtins.int
+    KEEP_DOUBLE_SLASHES_FIELD_NUMBER: _builtins.int
+    gateway: _builtins.str
     """The name of the gateway, which is also the name of its entry."""
-    @property
-    def listeners(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayListener]: ...
-    @property
-    def hosts(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayHost]: ...
-    identity: builtins.str
+    identity: _builtins.str
     """The user as which the gateway's proxies authenticate, and in whose directory the members keep its certificates.
     Empty means the name of the gateway.
     """
-    certificate: builtins.str
+    certificate: _builtins.str
     """The name of a certificate in the members' directory, or "self-signed" for one that a member generates."""
-    @property
-    def issuers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayIssuer]: ...
-    @property
-    def jwt(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """A request needs a valid JWT from one of these issuers. The name "none" admits requests without a token."""
-    @property
-    def cors(self) -> global___GatewayCors: ...
-    @property
-    def rate_limits(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayRateLimit]: ...
-    max_request_size: builtins.int
+    max_request_size: _builtins.int
     """The largest request body in bytes; 0 means unlimited."""
-    idle_timeout_ms: builtins.int
+    idle_timeout_ms: _builtins.int
     """How long a request or its response may transfer nothing; absent means 5 minutes, and 0 means no timeout."""
-    connection_idle_timeout_ms: builtins.int
+    connection_idle_timeout_ms: _builtins.int
     """How long a connection stays open without a request; absent means an hour, and 0 means no timeout."""
-    trusted_hops: builtins.int
+    trusted_hops: _builtins.int
     """The number of proxies in front of the gateway whose X-Forwarded-For entries are trusted."""
-    allow_escaped_slashes: builtins.bool
+    allow_escaped_slashes: _builtins.bool
     """Forwards paths that contain %2F or %5C unchanged. By default they are refused with status 400."""
-    keep_double_slashes: builtins.bool
+    keep_double_slashes: _builtins.bool
     """Forwards repeated slashes in a path unchanged. By default they are merged into one."""
+    @_builtins.property
+    def listeners(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayListener]: ...
+    @_builtins.property
+    def hosts(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayHost]: ...
+    @_builtins.property
+    def issuers(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayIssuer]: ...
+    @_builtins.property
+    def jwt(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """A request needs a valid JWT from one of these issuers. The name "none" admits requests without a token."""
+
+    @_builtins.property
+    def cors(self) -> Global___GatewayCors: ...
+    @_builtins.property
+    def rate_limits(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayRateLimit]: ...
     def __init__(
         self,
         *,
-        gateway: builtins.str = ...,
-        listeners: collections.abc.Iterable[global___GatewayListener] | None = ...,
-        hosts: collections.abc.Iterable[global___GatewayHost] | None = ...,
-        identity: builtins.str = ...,
-        certificate: builtins.str = ...,
-        issuers: collections.abc.Iterable[global___GatewayIssuer] | None = ...,
-        jwt: collections.abc.Iterable[builtins.str] | None = ...,
-        cors: global___GatewayCors | None = ...,
-        rate_limits: collections.abc.Iterable[global___GatewayRateLimit] | None = ...,
-        max_request_size: builtins.int | None = ...,
-        idle_timeout_ms: builtins.int | None = ...,
-        connection_idle_timeout_ms: builtins.int | None = ...,
-        trusted_hops: builtins.int = ...,
-        allow_escaped_slashes: builtins.bool = ...,
-        keep_double_slashes: builtins.bool = ...,
+        gateway: _builtins.str = ...,
+        listeners: _abc.Iterable[Global___GatewayListener] | None = ...,
+        hosts: _abc.Iterable[Global___GatewayHost] | None = ...,
+        identity: _builtins.str = ...,
+        certificate: _builtins.str = ...,
+        issuers: _abc.Iterable[Global___GatewayIssuer] | None = ...,
+        jwt: _abc.Iterable[_builtins.str] | None = ...,
+        cors: Global___GatewayCors | None = ...,
+        rate_limits: _abc.Iterable[Global___GatewayRateLimit] | None = ...,
+        max_request_size: _builtins.int | None = ...,
+        idle_timeout_ms: _builtins.int | None = ...,
+        connection_idle_timeout_ms: _builtins.int | None = ...,
+        trusted_hops: _builtins.int = ...,
+        allow_escaped_slashes: _builtins.bool = ...,
+        keep_double_slashes: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "allow_escaped_slashes", b"allow_escaped_slashes", "certificate", b"certificate", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "cors", b"cors", "gateway", b"gateway", "hosts", b"hosts", "identity", b"identity", "idle_timeout_ms", b"idle_timeout_ms", "issuers", b"issuers", "jwt", b"jwt", "keep_double_slashes", b"keep_double_slashes", "listeners", b"listeners", "max_request_size", b"max_request_size", "rate_limits", b"rate_limits", "trusted_hops", b"trusted_hops"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms"]) -> typing_extensions.Literal["connection_idle_timeout_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]) -> typing_extensions.Literal["idle_timeout_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_max_request_size", b"_max_request_size"]) -> typing_extensions.Literal["max_request_size"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "allow_escaped_slashes", b"allow_escaped_slashes", "certificate", b"certificate", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "cors", b"cors", "gateway", b"gateway", "hosts", b"hosts", "identity", b"identity", "idle_timeout_ms", b"idle_timeout_ms", "issuers", b"issuers", "jwt", b"jwt", "keep_double_slashes", b"keep_double_slashes", "listeners", b"listeners", "max_request_size", b"max_request_size", "rate_limits", b"rate_limits", "trusted_hops", b"trusted_hops"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__connection_idle_timeout_ms: _TypeAlias = _typing.Literal["connection_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__connection_idle_timeout_ms: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofReturnType__idle_timeout_ms: _TypeAlias = _typing.Literal["idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__idle_timeout_ms: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofReturnType__max_request_size: _TypeAlias = _typing.Literal["max_request_size"]  # noqa: Y015
+    _WhichOneofArgType__max_request_size: _TypeAlias = _typing.Literal["_max_request_size", b"_max_request_size"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__connection_idle_timeout_ms) -> _WhichOneofReturnType__connection_idle_timeout_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__idle_timeout_ms) -> _WhichOneofReturnType__idle_timeout_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__max_request_size) -> _WhichOneofReturnType__max_request_size | None: ...
 
-global___GatewaySpec = GatewaySpec
+Global___GatewaySpec: _TypeAlias = GatewaySpec  # noqa: Y015
 
-@typing_extensions.final
-class GatewayListener(google.protobuf.message.Message):
+@_typing.final
+class GatewayListener(_message.Message):
     """A port on which a gateway accepts connections."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PORT_FIELD_NUMBER: builtins.int
-    ADDRESS_FIELD_NUMBER: builtins.int
-    PROTOCOL_FIELD_NUMBER: builtins.int
-    REDIRECT_TO_HTTPS_FIELD_NUMBER: builtins.int
-    REDIRECT_PORT_FIELD_NUMBER: builtins.int
-    port: builtins.int
-    address: builtins.str
+    PORT_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    PROTOCOL_FIELD_NUMBER: _builtins.int
+    REDIRECT_TO_HTTPS_FIELD_NUMBER: _builtins.int
+    REDIRECT_PORT_FIELD_NUMBER: _builtins.int
+    port: _builtins.int
+    address: _builtins.str
     """An IP address; empty means 0.0.0.0."""
-    protocol: builtins.str
+    protocol: _builtins.str
     """"http" or "https"; empty means "http"."""
-    redirect_to_https: builtins.bool
+    redirect_to_https: _builtins.bool
     """Redirects every request to HTTPS, instead of serving the hosts."""
-    redirect_port: builtins.int
+    redirect_port: _builtins.int
     """The port in those redirects; 0 means that of the first HTTPS listener."""
     def __init__(
         self,
         *,
-        port: builtins.int = ...,
-        address: builtins.str = ...,
-        protocol: builtins.str = ...,
-        redirect_to_https: builtins.bool = ...,
-        redirect_port: builtins.int = ...,
+        port: _builtins.int = ...,
+        address: _builtins.str = ...,
+        protocol: _builtins.str = ...,
+        redirect_to_https: _builtins.bool = ...,
+        redirect_port: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["address", b"address", "port", b"port", "protocol", b"protocol", "redirect_port", b"redirect_port", "redirect_to_https", b"redirect_to_https"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "port", b"port", "protocol", b"protocol", "redirect_port", b"redirect_port", "redirect_to_https", b"redirect_to_https"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayListener = GatewayListener
+Global___GatewayListener: _TypeAlias = GatewayListener  # noqa: Y015
 
-@typing_extensions.final
-class GatewayHost(google.protobuf.message.Message):
+@_typing.final
+class GatewayHost(_message.Message):
     """A virtual host."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMES_FIELD_NUMBER: builtins.int
-    ROUTES_FIELD_NUMBER: builtins.int
-    CERTIFICATE_FIELD_NUMBER: builtins.int
-    JWT_FIELD_NUMBER: builtins.int
-    CORS_FIELD_NUMBER: builtins.int
-    RATE_LIMITS_FIELD_NUMBER: builtins.int
-    MAX_REQUEST_SIZE_FIELD_NUMBER: builtins.int
-    IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    @property
-    def names(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    NAMES_FIELD_NUMBER: _builtins.int
+    ROUTES_FIELD_NUMBER: _builtins.int
+    CERTIFICATE_FIELD_NUMBER: _builtins.int
+    JWT_FIELD_NUMBER: _builtins.int
+    CORS_FIELD_NUMBER: _builtins.int
+    RATE_LIMITS_FIELD_NUMBER: _builtins.int
+    MAX_REQUEST_SIZE_FIELD_NUMBER: _builtins.int
+    IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    certificate: _builtins.str
+    max_request_size: _builtins.int
+    idle_timeout_ms: _builtins.int
+    @_builtins.property
+    def names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Host names, wildcards such as "*.example.com", or "*" for the default host."""
-    @property
-    def routes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayRoute]:
+
+    @_builtins.property
+    def routes(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayRoute]:
         """The first matching route applies. A request that matches none gets status 404."""
-    certificate: builtins.str
-    @property
-    def jwt(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def cors(self) -> global___GatewayCors: ...
-    @property
-    def rate_limits(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayRateLimit]: ...
-    max_request_size: builtins.int
-    idle_timeout_ms: builtins.int
+
+    @_builtins.property
+    def jwt(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def cors(self) -> Global___GatewayCors: ...
+    @_builtins.property
+    def rate_limits(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayRateLimit]: ...
     def __init__(
         self,
         *,
-        names: collections.abc.Iterable[builtins.str] | None = ...,
-        routes: collections.abc.Iterable[global___GatewayRoute] | None = ...,
-        certificate: builtins.str = ...,
-        jwt: collections.abc.Iterable[builtins.str] | None = ...,
-        cors: global___GatewayCors | None = ...,
-        rate_limits: collections.abc.Iterable[global___GatewayRateLimit] | None = ...,
-        max_request_size: builtins.int | None = ...,
-        idle_timeout_ms: builtins.int | None = ...,
+        names: _abc.Iterable[_builtins.str] | None = ...,
+        routes: _abc.Iterable[Global___GatewayRoute] | None = ...,
+        certificate: _builtins.str = ...,
+        jwt: _abc.Iterable[_builtins.str] | None = ...,
+        cors: Global___GatewayCors | None = ...,
+        rate_limits: _abc.Iterable[Global___GatewayRateLimit] | None = ...,
+        max_request_size: _builtins.int | None = ...,
+        idle_timeout_ms: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "certificate", b"certificate", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "max_request_size", b"max_request_size", "names", b"names", "rate_limits", b"rate_limits", "routes", b"routes"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]) -> typing_extensions.Literal["idle_timeout_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_max_request_size", b"_max_request_size"]) -> typing_extensions.Literal["max_request_size"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "certificate", b"certificate", "cors", b"cors", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "max_request_size", b"max_request_size", "names", b"names", "rate_limits", b"rate_limits", "routes", b"routes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__idle_timeout_ms: _TypeAlias = _typing.Literal["idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__idle_timeout_ms: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofReturnType__max_request_size: _TypeAlias = _typing.Literal["max_request_size"]  # noqa: Y015
+    _WhichOneofArgType__max_request_size: _TypeAlias = _typing.Literal["_max_request_size", b"_max_request_size"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__idle_timeout_ms) -> _WhichOneofReturnType__idle_timeout_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__max_request_size) -> _WhichOneofReturnType__max_request_size | None: ...
 
-global___GatewayHost = GatewayHost
+Global___GatewayHost: _TypeAlias = GatewayHost  # noqa: Y015
 
-@typing_extensions.final
-class GatewayRoute(google.protobuf.message.Message):
+@_typing.final
+class GatewayRoute(_message.Message):
     """A route, which has exactly one of targets, redirect and response. The fields that TrafficRoute and TrafficRules also
     have mean the same as there.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    MATCHES_FIELD_NUMBER: builtins.int
-    TARGETS_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REDIRECT_FIELD_NUMBER: builtins.int
-    RESPONSE_FIELD_NUMBER: builtins.int
-    REWRITE_FIELD_NUMBER: builtins.int
-    MIRROR_FIELD_NUMBER: builtins.int
-    REQUEST_HEADERS_FIELD_NUMBER: builtins.int
-    RESPONSE_HEADERS_FIELD_NUMBER: builtins.int
-    TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    RETRY_FIELD_NUMBER: builtins.int
-    FAULT_FIELD_NUMBER: builtins.int
-    JWT_FIELD_NUMBER: builtins.int
-    CORS_FIELD_NUMBER: builtins.int
-    RATE_LIMITS_FIELD_NUMBER: builtins.int
-    MAX_REQUEST_SIZE_FIELD_NUMBER: builtins.int
-    IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    @property
-    def matches(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.traffic_pb2.TrafficMatch]: ...
-    @property
-    def targets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.traffic_pb2.TrafficTarget]:
-        """Each target names a service. The traffic policy of that service then selects the instances."""
-    namespace: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    MATCHES_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REDIRECT_FIELD_NUMBER: _builtins.int
+    RESPONSE_FIELD_NUMBER: _builtins.int
+    REWRITE_FIELD_NUMBER: _builtins.int
+    MIRROR_FIELD_NUMBER: _builtins.int
+    REQUEST_HEADERS_FIELD_NUMBER: _builtins.int
+    RESPONSE_HEADERS_FIELD_NUMBER: _builtins.int
+    TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    RETRY_FIELD_NUMBER: _builtins.int
+    FAULT_FIELD_NUMBER: _builtins.int
+    JWT_FIELD_NUMBER: _builtins.int
+    CORS_FIELD_NUMBER: _builtins.int
+    RATE_LIMITS_FIELD_NUMBER: _builtins.int
+    MAX_REQUEST_SIZE_FIELD_NUMBER: _builtins.int
+    IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    namespace: _builtins.str
     """The namespace of the targets and of the mirror; empty means that of the gateway."""
-    @property
-    def redirect(self) -> store_client.v1.traffic_pb2.TrafficRedirect: ...
-    @property
-    def response(self) -> global___GatewayFixedResponse: ...
-    @property
-    def rewrite(self) -> store_client.v1.traffic_pb2.TrafficRewrite: ...
-    @property
-    def mirror(self) -> store_client.v1.traffic_pb2.TrafficMirror: ...
-    @property
-    def request_headers(self) -> store_client.v1.traffic_pb2.TrafficHeaders: ...
-    @property
-    def response_headers(self) -> store_client.v1.traffic_pb2.TrafficHeaders: ...
-    timeout_ms: builtins.int
-    @property
-    def retry(self) -> store_client.v1.traffic_pb2.TrafficRetry: ...
-    @property
-    def fault(self) -> store_client.v1.traffic_pb2.TrafficFault: ...
-    @property
-    def jwt(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def cors(self) -> global___GatewayCors: ...
-    @property
-    def rate_limits(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayRateLimit]: ...
-    max_request_size: builtins.int
-    idle_timeout_ms: builtins.int
+    timeout_ms: _builtins.int
+    max_request_size: _builtins.int
+    idle_timeout_ms: _builtins.int
+    @_builtins.property
+    def matches(self) -> _containers.RepeatedCompositeFieldContainer[_traffic_pb2.TrafficMatch]: ...
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedCompositeFieldContainer[_traffic_pb2.TrafficTarget]:
+        """Each target names a service. The traffic policy of that service then selects the instances."""
+
+    @_builtins.property
+    def redirect(self) -> _traffic_pb2.TrafficRedirect: ...
+    @_builtins.property
+    def response(self) -> Global___GatewayFixedResponse: ...
+    @_builtins.property
+    def rewrite(self) -> _traffic_pb2.TrafficRewrite: ...
+    @_builtins.property
+    def mirror(self) -> _traffic_pb2.TrafficMirror: ...
+    @_builtins.property
+    def request_headers(self) -> _traffic_pb2.TrafficHeaders: ...
+    @_builtins.property
+    def response_headers(self) -> _traffic_pb2.TrafficHeaders: ...
+    @_builtins.property
+    def retry(self) -> _traffic_pb2.TrafficRetry: ...
+    @_builtins.property
+    def fault(self) -> _traffic_pb2.TrafficFault: ...
+    @_builtins.property
+    def jwt(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def cors(self) -> Global___GatewayCors: ...
+    @_builtins.property
+    def rate_limits(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayRateLimit]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        matches: collections.abc.Iterable[store_client.v1.traffic_pb2.TrafficMatch] | None = ...,
-        targets: collections.abc.Iterable[store_client.v1.traffic_pb2.TrafficTarget] | None = ...,
-        namespace: builtins.str = ...,
-        redirect: store_client.v1.traffic_pb2.TrafficRedirect | None = ...,
-        response: global___GatewayFixedResponse | None = ...,
-        rewrite: store_client.v1.traffic_pb2.TrafficRewrite | None = ...,
-        mirror: store_client.v1.traffic_pb2.TrafficMirror | None = ...,
-        request_headers: store_client.v1.traffic_pb2.TrafficHeaders | None = ...,
-        response_headers: store_client.v1.traffic_pb2.TrafficHeaders | None = ...,
-        timeout_ms: builtins.int | None = ...,
-        retry: store_client.v1.traffic_pb2.TrafficRetry | None = ...,
-        fault: store_client.v1.traffic_pb2.TrafficFault | None = ...,
-        jwt: collections.abc.Iterable[builtins.str] | None = ...,
-        cors: global___GatewayCors | None = ...,
-        rate_limits: collections.abc.Iterable[global___GatewayRateLimit] | None = ...,
-        max_request_size: builtins.int | None = ...,
-        idle_timeout_ms: builtins.int | None = ...,
+        name: _builtins.str = ...,
+        matches: _abc.Iterable[_traffic_pb2.TrafficMatch] | None = ...,
+        targets: _abc.Iterable[_traffic_pb2.TrafficTarget] | None = ...,
+        namespace: _builtins.str = ...,
+        redirect: _traffic_pb2.TrafficRedirect | None = ...,
+        response: Global___GatewayFixedResponse | None = ...,
+        rewrite: _traffic_pb2.TrafficRewrite | None = ...,
+        mirror: _traffic_pb2.TrafficMirror | None = ...,
+        request_headers: _traffic_pb2.TrafficHeaders | None = ...,
+        response_headers: _traffic_pb2.TrafficHeaders | None = ...,
+        timeout_ms: _builtins.int | None = ...,
+        retry: _traffic_pb2.TrafficRetry | None = ...,
+        fault: _traffic_pb2.TrafficFault | None = ...,
+        jwt: _abc.Iterable[_builtins.str] | None = ...,
+        cors: Global___GatewayCors | None = ...,
+        rate_limits: _abc.Iterable[Global___GatewayRateLimit] | None = ...,
+        max_request_size: _builtins.int | None = ...,
+        idle_timeout_ms: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "_timeout_ms", b"_timeout_ms", "cors", b"cors", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size", "mirror", b"mirror", "redirect", b"redirect", "request_headers", b"request_headers", "response", b"response", "response_headers", b"response_headers", "retry", b"retry", "rewrite", b"rewrite", "timeout_ms", b"timeout_ms"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "_timeout_ms", b"_timeout_ms", "cors", b"cors", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "matches", b"matches", "max_request_size", b"max_request_size", "mirror", b"mirror", "name", b"name", "namespace", b"namespace", "rate_limits", b"rate_limits", "redirect", b"redirect", "request_headers", b"request_headers", "response", b"response", "response_headers", b"response_headers", "retry", b"retry", "rewrite", b"rewrite", "targets", b"targets", "timeout_ms", b"timeout_ms"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]) -> typing_extensions.Literal["idle_timeout_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_max_request_size", b"_max_request_size"]) -> typing_extensions.Literal["max_request_size"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_timeout_ms", b"_timeout_ms"]) -> typing_extensions.Literal["timeout_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "_timeout_ms", b"_timeout_ms", "cors", b"cors", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "max_request_size", b"max_request_size", "mirror", b"mirror", "redirect", b"redirect", "request_headers", b"request_headers", "response", b"response", "response_headers", b"response_headers", "retry", b"retry", "rewrite", b"rewrite", "timeout_ms", b"timeout_ms"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_max_request_size", b"_max_request_size", "_timeout_ms", b"_timeout_ms", "cors", b"cors", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "matches", b"matches", "max_request_size", b"max_request_size", "mirror", b"mirror", "name", b"name", "namespace", b"namespace", "rate_limits", b"rate_limits", "redirect", b"redirect", "request_headers", b"request_headers", "response", b"response", "response_headers", b"response_headers", "retry", b"retry", "rewrite", b"rewrite", "targets", b"targets", "timeout_ms", b"timeout_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__idle_timeout_ms: _TypeAlias = _typing.Literal["idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__idle_timeout_ms: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofReturnType__max_request_size: _TypeAlias = _typing.Literal["max_request_size"]  # noqa: Y015
+    _WhichOneofArgType__max_request_size: _TypeAlias = _typing.Literal["_max_request_size", b"_max_request_size"]  # noqa: Y015
+    _WhichOneofReturnType__timeout_ms: _TypeAlias = _typing.Literal["timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__timeout_ms: _TypeAlias = _typing.Literal["_timeout_ms", b"_timeout_ms"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__idle_timeout_ms) -> _WhichOneofReturnType__idle_timeout_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__max_request_size) -> _WhichOneofReturnType__max_request_size | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__timeout_ms) -> _WhichOneofReturnType__timeout_ms | None: ...
 
-global___GatewayRoute = GatewayRoute
+Global___GatewayRoute: _TypeAlias = GatewayRoute  # noqa: Y015
 
-@typing_extensions.final
-class GatewayFixedResponse(google.protobuf.message.Message):
+@_typing.final
+class GatewayFixedResponse(_message.Message):
     """A response that the gateway sends itself."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    STATUS_FIELD_NUMBER: builtins.int
-    BODY_FIELD_NUMBER: builtins.int
-    CONTENT_TYPE_FIELD_NUMBER: builtins.int
-    status: builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    BODY_FIELD_NUMBER: _builtins.int
+    CONTENT_TYPE_FIELD_NUMBER: _builtins.int
+    status: _builtins.int
     """200 to 599; 0 means 200."""
-    body: builtins.str
-    content_type: builtins.str
+    body: _builtins.str
+    content_type: _builtins.str
     """Empty means text/plain."""
     def __init__(
         self,
         *,
-        status: builtins.int = ...,
-        body: builtins.str = ...,
-        content_type: builtins.str = ...,
+        status: _builtins.int = ...,
+        body: _builtins.str = ...,
+        content_type: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["body", b"body", "content_type", b"content_type", "status", b"status"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["body", b"body", "content_type", b"content_type", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayFixedResponse = GatewayFixedResponse
+Global___GatewayFixedResponse: _TypeAlias = GatewayFixedResponse  # noqa: Y015
 
-@typing_extensions.final
-class GatewayIssuer(google.protobuf.message.Message):
+@_typing.final
+class GatewayIssuer(_message.Message):
     """An issuer of JSON Web Tokens. It has exactly one of jwks and jwks_url."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class ClaimHeadersEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class ClaimHeadersEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAME_FIELD_NUMBER: builtins.int
-    ISSUER_FIELD_NUMBER: builtins.int
-    AUDIENCES_FIELD_NUMBER: builtins.int
-    JWKS_FIELD_NUMBER: builtins.int
-    JWKS_URL_FIELD_NUMBER: builtins.int
-    JWKS_CA_FIELD_NUMBER: builtins.int
-    CLAIM_HEADERS_FIELD_NUMBER: builtins.int
-    FORWARD_TOKEN_FIELD_NUMBER: builtins.int
-    JWKS_CACHE_DURATION_MS_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    ISSUER_FIELD_NUMBER: _builtins.int
+    AUDIENCES_FIELD_NUMBER: _builtins.int
+    JWKS_FIELD_NUMBER: _builtins.int
+    JWKS_URL_FIELD_NUMBER: _builtins.int
+    JWKS_CA_FIELD_NUMBER: _builtins.int
+    CLAIM_HEADERS_FIELD_NUMBER: _builtins.int
+    FORWARD_TOKEN_FIELD_NUMBER: _builtins.int
+    JWKS_CACHE_DURATION_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """The name by which `jwt` refers to the issuer."""
-    issuer: builtins.str
+    issuer: _builtins.str
     """The value of a token's "iss" claim."""
-    @property
-    def audiences(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """A token's "aud" claim must contain one of these."""
-    jwks: builtins.str
+    jwks: _builtins.str
     """The public keys, as a JSON Web Key Set."""
-    jwks_url: builtins.str
+    jwks_url: _builtins.str
     """The URL from which each proxy fetches the key set."""
-    jwks_ca: builtins.str
+    jwks_ca: _builtins.str
     """The CA certificates for an HTTPS jwks_url, as PEM; empty means those of the proxy's system."""
-    @property
-    def claim_headers(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Maps claims to the request headers that receive them. The gateway removes these headers from all incoming requests."""
-    forward_token: builtins.bool
+    forward_token: _builtins.bool
     """Passes the Authorization header on to the service. By default it is removed after the token is verified."""
-    jwks_cache_duration_ms: builtins.int
+    jwks_cache_duration_ms: _builtins.int
     """How long a proxy uses the keys from jwks_url before it fetches them again, 1 s to 24 h; absent means 5 minutes."""
+    @_builtins.property
+    def audiences(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """A token's "aud" claim must contain one of these."""
+
+    @_builtins.property
+    def claim_headers(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Maps claims to the request headers that receive them. The gateway removes these headers from all incoming requests."""
+
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        issuer: builtins.str = ...,
-        audiences: collections.abc.Iterable[builtins.str] | None = ...,
-        jwks: builtins.str = ...,
-        jwks_url: builtins.str = ...,
-        jwks_ca: builtins.str = ...,
-        claim_headers: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        forward_token: builtins.bool = ...,
-        jwks_cache_duration_ms: builtins.int | None = ...,
+        name: _builtins.str = ...,
+        issuer: _builtins.str = ...,
+        audiences: _abc.Iterable[_builtins.str] | None = ...,
+        jwks: _builtins.str = ...,
+        jwks_url: _builtins.str = ...,
+        jwks_ca: _builtins.str = ...,
+        claim_headers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        forward_token: _builtins.bool = ...,
+        jwks_cache_duration_ms: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms", "jwks_cache_duration_ms", b"jwks_cache_duration_ms"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms", "audiences", b"audiences", "claim_headers", b"claim_headers", "forward_token", b"forward_token", "issuer", b"issuer", "jwks", b"jwks", "jwks_ca", b"jwks_ca", "jwks_cache_duration_ms", b"jwks_cache_duration_ms", "jwks_url", b"jwks_url", "name", b"name"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms"]) -> typing_extensions.Literal["jwks_cache_duration_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms", "jwks_cache_duration_ms", b"jwks_cache_duration_ms"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms", "audiences", b"audiences", "claim_headers", b"claim_headers", "forward_token", b"forward_token", "issuer", b"issuer", "jwks", b"jwks", "jwks_ca", b"jwks_ca", "jwks_cache_duration_ms", b"jwks_cache_duration_ms", "jwks_url", b"jwks_url", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__jwks_cache_duration_ms: _TypeAlias = _typing.Literal["jwks_cache_duration_ms"]  # noqa: Y015
+    _WhichOneofArgType__jwks_cache_duration_ms: _TypeAlias = _typing.Literal["_jwks_cache_duration_ms", b"_jwks_cache_duration_ms"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__jwks_cache_duration_ms) -> _WhichOneofReturnType__jwks_cache_duration_ms | None: ...
 
-global___GatewayIssuer = GatewayIssuer
+Global___GatewayIssuer: _TypeAlias = GatewayIssuer  # noqa: Y015
 
-@typing_extensions.final
-class GatewayCors(google.protobuf.message.Message):
+@_typing.final
+class GatewayCors(_message.Message):
     """Cross-origin resource sharing. The gateway responds to preflight requests itself, and needs no JWT for them."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ORIGINS_FIELD_NUMBER: builtins.int
-    METHODS_FIELD_NUMBER: builtins.int
-    HEADERS_FIELD_NUMBER: builtins.int
-    EXPOSE_HEADERS_FIELD_NUMBER: builtins.int
-    CREDENTIALS_FIELD_NUMBER: builtins.int
-    MAX_AGE_MS_FIELD_NUMBER: builtins.int
-    @property
-    def origins(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Origins such as "https://shop.example.com" or "https://*.example.com", or "*". Empty turns CORS off."""
-    @property
-    def methods(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Empty means GET, HEAD, POST, PUT, PATCH and DELETE."""
-    @property
-    def headers(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The request headers that a page may send; empty means authorization and content-type."""
-    @property
-    def expose_headers(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The response headers that a page may read."""
-    credentials: builtins.bool
-    max_age_ms: builtins.int
+    ORIGINS_FIELD_NUMBER: _builtins.int
+    METHODS_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    EXPOSE_HEADERS_FIELD_NUMBER: _builtins.int
+    CREDENTIALS_FIELD_NUMBER: _builtins.int
+    MAX_AGE_MS_FIELD_NUMBER: _builtins.int
+    credentials: _builtins.bool
+    max_age_ms: _builtins.int
     """How long a browser may cache a preflight response; 0 leaves that to the browser."""
+    @_builtins.property
+    def origins(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Origins such as "https://shop.example.com" or "https://*.example.com", or "*". Empty turns CORS off."""
+
+    @_builtins.property
+    def methods(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Empty means GET, HEAD, POST, PUT, PATCH and DELETE."""
+
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The request headers that a page may send; empty means authorization and content-type."""
+
+    @_builtins.property
+    def expose_headers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The response headers that a page may read."""
+
     def __init__(
         self,
         *,
-        origins: collections.abc.Iterable[builtins.str] | None = ...,
-        methods: collections.abc.Iterable[builtins.str] | None = ...,
-        headers: collections.abc.Iterable[builtins.str] | None = ...,
-        expose_headers: collections.abc.Iterable[builtins.str] | None = ...,
-        credentials: builtins.bool = ...,
-        max_age_ms: builtins.int = ...,
+        origins: _abc.Iterable[_builtins.str] | None = ...,
+        methods: _abc.Iterable[_builtins.str] | None = ...,
+        headers: _abc.Iterable[_builtins.str] | None = ...,
+        expose_headers: _abc.Iterable[_builtins.str] | None = ...,
+        credentials: _builtins.bool = ...,
+        max_age_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["credentials", b"credentials", "expose_headers", b"expose_headers", "headers", b"headers", "max_age_ms", b"max_age_ms", "methods", b"methods", "origins", b"origins"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["credentials", b"credentials", "expose_headers", b"expose_headers", "headers", b"headers", "max_age_ms", b"max_age_ms", "methods", b"methods", "origins", b"origins"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayCors = GatewayCors
+Global___GatewayCors: _TypeAlias = GatewayCors  # noqa: Y015
 
-@typing_extensions.final
-class GatewayRateLimit(google.protobuf.message.Message):
+@_typing.final
+class GatewayRateLimit(_message.Message):
     """A token bucket in each proxy. With by_header or by_client_address, each value has a bucket of its own."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REQUESTS_FIELD_NUMBER: builtins.int
-    PER_MS_FIELD_NUMBER: builtins.int
-    BURST_FIELD_NUMBER: builtins.int
-    BY_HEADER_FIELD_NUMBER: builtins.int
-    BY_CLIENT_ADDRESS_FIELD_NUMBER: builtins.int
-    requests: builtins.int
-    per_ms: builtins.int
+    REQUESTS_FIELD_NUMBER: _builtins.int
+    PER_MS_FIELD_NUMBER: _builtins.int
+    BURST_FIELD_NUMBER: _builtins.int
+    BY_HEADER_FIELD_NUMBER: _builtins.int
+    BY_CLIENT_ADDRESS_FIELD_NUMBER: _builtins.int
+    requests: _builtins.int
+    per_ms: _builtins.int
     """The interval in which `requests` are allowed; 0 means a second."""
-    burst: builtins.int
+    burst: _builtins.int
     """Maximum burst size; 0 means `requests`."""
-    by_header: builtins.str
+    by_header: _builtins.str
     """A request header. Requests without it share one bucket."""
-    by_client_address: builtins.bool
+    by_client_address: _builtins.bool
     def __init__(
         self,
         *,
-        requests: builtins.int = ...,
-        per_ms: builtins.int = ...,
-        burst: builtins.int = ...,
-        by_header: builtins.str = ...,
-        by_client_address: builtins.bool = ...,
+        requests: _builtins.int = ...,
+        per_ms: _builtins.int = ...,
+        burst: _builtins.int = ...,
+        by_header: _builtins.str = ...,
+        by_client_address: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["burst", b"burst", "by_client_address", b"by_client_address", "by_header", b"by_header", "per_ms", b"per_ms", "requests", b"requests"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["burst", b"burst", "by_client_address", b"by_client_address", "by_header", b"by_header", "per_ms", b"per_ms", "requests", b"requests"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayRateLimit = GatewayRateLimit
+Global___GatewayRateLimit: _TypeAlias = GatewayRateLimit  # noqa: Y015
 
-@typing_extensions.final
-class GatewayGetRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GatewayGetRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    GATEWAY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    GATEWAY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    gateway: builtins.str
+    gateway: _builtins.str
     """Empty means all."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        gateway: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        gateway: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["gateway", b"gateway", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["gateway", b"gateway", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayGetRequest = GatewayGetRequest
+Global___GatewayGetRequest: _TypeAlias = GatewayGetRequest  # noqa: Y015
 
-@typing_extensions.final
-class GatewayGetResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GatewayGetResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    GATEWAYS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def gateways(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayVersion]: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    GATEWAYS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def gateways(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayVersion]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        gateways: collections.abc.Iterable[global___GatewayVersion] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        gateways: _abc.Iterable[Global___GatewayVersion] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["gateways", b"gateways", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["gateways", b"gateways", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayGetResponse = GatewayGetResponse
+Global___GatewayGetResponse: _TypeAlias = GatewayGetResponse  # noqa: Y015
 
-@typing_extensions.final
-class GatewayVersion(google.protobuf.message.Message):
+@_typing.final
+class GatewayVersion(_message.Message):
     """A gateway, and the version of the entry that it comes from."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SPEC_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    PROBLEM_FIELD_NUMBER: builtins.int
-    @property
-    def spec(self) -> global___GatewaySpec: ...
-    version: builtins.int
-    revision: builtins.int
-    problem: builtins.str
+    SPEC_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    PROBLEM_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    revision: _builtins.int
+    problem: _builtins.str
     """Why the stored entry is not a valid gateway; otherwise empty. If it is set, `spec` has only the name."""
+    @_builtins.property
+    def spec(self) -> Global___GatewaySpec: ...
     def __init__(
         self,
         *,
-        spec: global___GatewaySpec | None = ...,
-        version: builtins.int = ...,
-        revision: builtins.int = ...,
-        problem: builtins.str = ...,
+        spec: Global___GatewaySpec | None = ...,
+        version: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        problem: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["spec", b"spec"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["problem", b"problem", "revision", b"revision", "spec", b"spec", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["spec", b"spec"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["problem", b"problem", "revision", b"revision", "spec", b"spec", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayVersion = GatewayVersion
+Global___GatewayVersion: _TypeAlias = GatewayVersion  # noqa: Y015
 
-@typing_extensions.final
-class GatewayExplainRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GatewayExplainRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class HeadersEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class HeadersEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    GATEWAY_FIELD_NUMBER: builtins.int
-    METHOD_FIELD_NUMBER: builtins.int
-    HOST_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    HEADERS_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    CONTENT_FIELD_NUMBER: builtins.int
-    CALLER_FIELD_NUMBER: builtins.int
-    PORT_FIELD_NUMBER: builtins.int
-    FROM_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    GATEWAY_FIELD_NUMBER: _builtins.int
+    METHOD_FIELD_NUMBER: _builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    CONTENT_FIELD_NUMBER: _builtins.int
+    CALLER_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    FROM_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    gateway: builtins.str
-    method: builtins.str
+    gateway: _builtins.str
+    method: _builtins.str
     """HTTP method of the request to explain; empty means GET."""
-    host: builtins.str
+    host: _builtins.str
     """Empty means the first name of the first host."""
-    path: builtins.str
+    path: _builtins.str
     """The path, with its query if any. If empty, no request is explained, and the notes describe the gateway as a whole."""
-    @property
-    def headers(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
-    zone: builtins.str
+    zone: _builtins.str
     """Zone of the proxy."""
-    content: builtins.str
+    content: _builtins.str
     """A gateway in YAML or JSON to evaluate instead of the published one."""
-    @property
-    def caller(self) -> store_client.v1.config_pb2.ConfigInstance:
-        """The proxy, for canary releases of the gateway and of traffic policies. If absent, no canary release selects it."""
-    port: builtins.int
+    port: _builtins.int
     """The port of the listener; 0 means the first listener that does not redirect."""
+    @_builtins.property
+    def headers(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
+    @_builtins.property
+    def caller(self) -> _config_pb2.ConfigInstance:
+        """The proxy, for canary releases of the gateway and of traffic policies. If absent, no canary release selects it."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        gateway: builtins.str = ...,
-        method: builtins.str = ...,
-        host: builtins.str = ...,
-        path: builtins.str = ...,
-        headers: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        zone: builtins.str = ...,
-        content: builtins.str = ...,
-        caller: store_client.v1.config_pb2.ConfigInstance | None = ...,
-        port: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        gateway: _builtins.str = ...,
+        method: _builtins.str = ...,
+        host: _builtins.str = ...,
+        path: _builtins.str = ...,
+        headers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        zone: _builtins.str = ...,
+        content: _builtins.str = ...,
+        caller: _config_pb2.ConfigInstance | None = ...,
+        port: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["caller", b"caller"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["caller", b"caller", "content", b"content", "from", b"from", "gateway", b"gateway", "headers", b"headers", "host", b"host", "method", b"method", "namespace", b"namespace", "path", b"path", "port", b"port", "zone", b"zone"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller", "content", b"content", "from", b"from", "gateway", b"gateway", "headers", b"headers", "host", b"host", "method", b"method", "namespace", b"namespace", "path", b"path", "port", b"port", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayExplainRequest = GatewayExplainRequest
+Global___GatewayExplainRequest: _TypeAlias = GatewayExplainRequest  # noqa: Y015
 
-@typing_extensions.final
-class GatewayExplainResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GatewayExplainResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    LISTENER_FIELD_NUMBER: builtins.int
-    HOST_FIELD_NUMBER: builtins.int
-    CERTIFICATE_FIELD_NUMBER: builtins.int
-    STEPS_FIELD_NUMBER: builtins.int
-    ROUTE_FIELD_NUMBER: builtins.int
-    STATUS_FIELD_NUMBER: builtins.int
-    TARGET_NAMESPACE_FIELD_NUMBER: builtins.int
-    DESTINATIONS_FIELD_NUMBER: builtins.int
-    FORWARDED_PATH_FIELD_NUMBER: builtins.int
-    RULES_FIELD_NUMBER: builtins.int
-    JWT_FIELD_NUMBER: builtins.int
-    CORS_FIELD_NUMBER: builtins.int
-    RATE_LIMITS_FIELD_NUMBER: builtins.int
-    MAX_REQUEST_SIZE_FIELD_NUMBER: builtins.int
-    IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    NOTES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    version: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    LISTENER_FIELD_NUMBER: _builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    CERTIFICATE_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
+    ROUTE_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    TARGET_NAMESPACE_FIELD_NUMBER: _builtins.int
+    DESTINATIONS_FIELD_NUMBER: _builtins.int
+    FORWARDED_PATH_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
+    JWT_FIELD_NUMBER: _builtins.int
+    CORS_FIELD_NUMBER: _builtins.int
+    RATE_LIMITS_FIELD_NUMBER: _builtins.int
+    MAX_REQUEST_SIZE_FIELD_NUMBER: _builtins.int
+    IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    NOTES_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """Version of the gateway; 0 if `content` was given."""
-    @property
-    def listener(self) -> global___GatewayListener: ...
-    host: builtins.str
+    host: _builtins.str
     """The name or wildcard of the host that matched; empty if none did."""
-    certificate: builtins.str
+    certificate: _builtins.str
     """The certificate that an HTTPS listener presents for the host."""
-    @property
-    def steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.traffic_pb2.TrafficStep]:
-        """The routes that were evaluated, up to the matching one, each with the reason for its result."""
-    route: builtins.str
+    route: _builtins.str
     """Name of the matching route, or its position such as "hosts[0].routes[1]"; empty if none matched."""
-    status: builtins.int
+    status: _builtins.int
     """The status if the gateway responds itself, for example with a redirect or 404; 0 if it forwards the request."""
-    target_namespace: builtins.str
+    target_namespace: _builtins.str
     """The namespace of the destinations."""
-    @property
-    def destinations(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.traffic_pb2.TrafficDestination]: ...
-    forwarded_path: builtins.str
+    forwarded_path: _builtins.str
     """The path that the service receives, after normalization and rewrites."""
-    @property
-    def rules(self) -> store_client.v1.traffic_pb2.TrafficRules:
-        """The effective rules, including those of the target's traffic policy."""
-    @property
-    def jwt(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The issuers of which one must have signed the request's token; see GatewaySpec.jwt. Empty if no token is checked."""
-    @property
-    def cors(self) -> global___GatewayCors: ...
-    @property
-    def rate_limits(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___GatewayRateLimit]: ...
-    max_request_size: builtins.int
+    max_request_size: _builtins.int
     """In bytes; 0 means unlimited."""
-    idle_timeout_ms: builtins.int
-    @property
-    def notes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    idle_timeout_ms: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def listener(self) -> Global___GatewayListener: ...
+    @_builtins.property
+    def steps(self) -> _containers.RepeatedCompositeFieldContainer[_traffic_pb2.TrafficStep]:
+        """The routes that were evaluated, up to the matching one, each with the reason for its result."""
+
+    @_builtins.property
+    def destinations(self) -> _containers.RepeatedCompositeFieldContainer[_traffic_pb2.TrafficDestination]: ...
+    @_builtins.property
+    def rules(self) -> _traffic_pb2.TrafficRules:
+        """The effective rules, including those of the target's traffic policy."""
+
+    @_builtins.property
+    def jwt(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The issuers of which one must have signed the request's token; see GatewaySpec.jwt. Empty if no token is checked."""
+
+    @_builtins.property
+    def cors(self) -> Global___GatewayCors: ...
+    @_builtins.property
+    def rate_limits(self) -> _containers.RepeatedCompositeFieldContainer[Global___GatewayRateLimit]: ...
+    @_builtins.property
+    def notes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Human-readable notes, for example about a target without instances."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        version: builtins.int = ...,
-        listener: global___GatewayListener | None = ...,
-        host: builtins.str = ...,
-        certificate: builtins.str = ...,
-        steps: collections.abc.Iterable[store_client.v1.traffic_pb2.TrafficStep] | None = ...,
-        route: builtins.str = ...,
-        status: builtins.int = ...,
-        target_namespace: builtins.str = ...,
-        destinations: collections.abc.Iterable[store_client.v1.traffic_pb2.TrafficDestination] | None = ...,
-        forwarded_path: builtins.str = ...,
-        rules: store_client.v1.traffic_pb2.TrafficRules | None = ...,
-        jwt: collections.abc.Iterable[builtins.str] | None = ...,
-        cors: global___GatewayCors | None = ...,
-        rate_limits: collections.abc.Iterable[global___GatewayRateLimit] | None = ...,
-        max_request_size: builtins.int = ...,
-        idle_timeout_ms: builtins.int = ...,
-        notes: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        version: _builtins.int = ...,
+        listener: Global___GatewayListener | None = ...,
+        host: _builtins.str = ...,
+        certificate: _builtins.str = ...,
+        steps: _abc.Iterable[_traffic_pb2.TrafficStep] | None = ...,
+        route: _builtins.str = ...,
+        status: _builtins.int = ...,
+        target_namespace: _builtins.str = ...,
+        destinations: _abc.Iterable[_traffic_pb2.TrafficDestination] | None = ...,
+        forwarded_path: _builtins.str = ...,
+        rules: _traffic_pb2.TrafficRules | None = ...,
+        jwt: _abc.Iterable[_builtins.str] | None = ...,
+        cors: Global___GatewayCors | None = ...,
+        rate_limits: _abc.Iterable[Global___GatewayRateLimit] | None = ...,
+        max_request_size: _builtins.int = ...,
+        idle_timeout_ms: _builtins.int = ...,
+        notes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["cors", b"cors", "header", b"header", "listener", b"listener", "rules", b"rules"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["certificate", b"certificate", "cors", b"cors", "destinations", b"destinations", "forwarded_path", b"forwarded_path", "header", b"header", "host", b"host", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "listener", b"listener", "max_request_size", b"max_request_size", "notes", b"notes", "rate_limits", b"rate_limits", "route", b"route", "rules", b"rules", "status", b"status", "steps", b"steps", "target_namespace", b"target_namespace", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["cors", b"cors", "header", b"header", "listener", b"listener", "rules", b"rules"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["certificate", b"certificate", "cors", b"cors", "destinations", b"destinations", "forwarded_path", b"forwarded_path", "header", b"header", "host", b"host", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "listener", b"listener", "max_request_size", b"max_request_size", "notes", b"notes", "rate_limits", b"rate_limits", "route", b"route", "rules", b"rules", "status", b"status", "steps", b"steps", "target_namespace", b"target_namespace", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GatewayExplainResponse = GatewayExplainResponse
+Global___GatewayExplainResponse: _TypeAlias = GatewayExplainResponse  # noqa: Y015

@@ -7,37 +7,63 @@ A gateway is a YAML or JSON configuration entry (store.v1.Config) in the group "
 name. It therefore has versions, diffs, rollbacks and canary releases like any entry. Entries in that group are
 validated on publication, through every API. This service returns gateways in parsed form.
 """
-import abc
-import grpc
-import store_client.v1.gateway_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import gateway_pb2 as _gateway_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class GatewayStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.gateway_pb2.GatewayGetRequest,
-        store_client.v1.gateway_pb2.GatewayGetResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> GatewayAsyncStub: ...
+    Get: _grpc.UnaryUnaryMultiCallable[_gateway_pb2.GatewayGetRequest, _gateway_pb2.GatewayGetResponse]
     """Returns the gateways that the caller may read, sorted by name."""
-    Explain: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.gateway_pb2.GatewayExplainRequest,
-        store_client.v1.gateway_pb2.GatewayExplainResponse,
-    ]
+    Explain: _grpc.UnaryUnaryMultiCallable[_gateway_pb2.GatewayExplainRequest, _gateway_pb2.GatewayExplainResponse]
     """Explains what a gateway would do with a request now, and why. No request is sent."""
 
-class GatewayServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class GatewayAsyncStub(GatewayStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Get: _aio.UnaryUnaryMultiCallable[_gateway_pb2.GatewayGetRequest, _gateway_pb2.GatewayGetResponse]  # type: ignore[assignment]
+    """Returns the gateways that the caller may read, sorted by name."""
+    Explain: _aio.UnaryUnaryMultiCallable[_gateway_pb2.GatewayExplainRequest, _gateway_pb2.GatewayExplainResponse]  # type: ignore[assignment]
+    """Explains what a gateway would do with a request now, and why. No request is sent."""
+
+class GatewayServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.gateway_pb2.GatewayGetRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.gateway_pb2.GatewayGetResponse:
+        request: _gateway_pb2.GatewayGetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_gateway_pb2.GatewayGetResponse, _abc.Awaitable[_gateway_pb2.GatewayGetResponse]]:
         """Returns the gateways that the caller may read, sorted by name."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Explain(
         self,
-        request: store_client.v1.gateway_pb2.GatewayExplainRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.gateway_pb2.GatewayExplainResponse:
+        request: _gateway_pb2.GatewayExplainRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_gateway_pb2.GatewayExplainResponse, _abc.Awaitable[_gateway_pb2.GatewayExplainResponse]]:
         """Explains what a gateway would do with a request now, and why. No request is sent."""
 
-def add_GatewayServicer_to_server(servicer: GatewayServicer, server: grpc.Server) -> None: ...
+def add_GatewayServicer_to_server(servicer: GatewayServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -4,461 +4,524 @@ isort:skip_file
 Writes keys and znodes with the fields that otherwise only the server sets: revisions, versions, times, sequence
 counters and the remaining time of leases. `store migrate` uses this service.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.message
-import store_client.v1.common_pb2
-import store_client.v1.zookeeper_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import zookeeper_pb2 as _zookeeper_pb2
+import builtins as _builtins
 import sys
+import typing as _typing
 
-if sys.version_info >= (3, 8):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class ImportScope(google.protobuf.message.Message):
+@_typing.final
+class ImportScope(_message.Message):
     """The part of the data that an import fills."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PREFIX_FIELD_NUMBER: builtins.int
-    ZNODE_FIELD_NUMBER: builtins.int
-    prefix: builtins.bytes
+    PREFIX_FIELD_NUMBER: _builtins.int
+    ZNODE_FIELD_NUMBER: _builtins.int
+    prefix: _builtins.bytes
     """The keys with this prefix."""
-    znode: builtins.str
+    znode: _builtins.str
     """This znode and its descendants. They are in the namespace of the tree, whichever namespace the request names."""
     def __init__(
         self,
         *,
-        prefix: builtins.bytes = ...,
-        znode: builtins.str = ...,
+        prefix: _builtins.bytes = ...,
+        znode: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["kind", b"kind", "prefix", b"prefix", "znode", b"znode"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["kind", b"kind", "prefix", b"prefix", "znode", b"znode"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["kind", b"kind"]) -> typing_extensions.Literal["prefix", "znode"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["kind", b"kind", "prefix", b"prefix", "znode", b"znode"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["kind", b"kind", "prefix", b"prefix", "znode", b"znode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_kind: _TypeAlias = _typing.Literal["prefix", "znode"]  # noqa: Y015
+    _WhichOneofArgType_kind: _TypeAlias = _typing.Literal["kind", b"kind"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_kind) -> _WhichOneofReturnType_kind | None: ...
 
-global___ImportScope = ImportScope
+Global___ImportScope: _TypeAlias = ImportScope  # noqa: Y015
 
-@typing_extensions.final
-class ImportBatch(google.protobuf.message.Message):
+@_typing.final
+class ImportBatch(_message.Message):
     """At most 1,000 keys or znodes of the scope, each named once, and at most 1,000 leases."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SCOPE_FIELD_NUMBER: builtins.int
-    SOURCE_REVISION_FIELD_NUMBER: builtins.int
-    LEASES_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    ZNODES_FIELD_NUMBER: builtins.int
-    LIVE_FIELD_NUMBER: builtins.int
-    @property
-    def scope(self) -> global___ImportScope: ...
-    source_revision: builtins.int
+    SCOPE_FIELD_NUMBER: _builtins.int
+    SOURCE_REVISION_FIELD_NUMBER: _builtins.int
+    LEASES_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    ZNODES_FIELD_NUMBER: _builtins.int
+    LIVE_FIELD_NUMBER: _builtins.int
+    source_revision: _builtins.int
     """A lower revision of the cluster is raised above this one, which must then be at most 2^52. No revision or zxid in
     the batch may exceed it.
     """
-    @property
-    def leases(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportedLease]: ...
-    @property
-    def keys(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportedKey]: ...
-    @property
-    def znodes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportedZnode]:
-        """Applied in order, so a parent is created before its children, and deleted after them."""
-    live: builtins.bool
+    live: _builtins.bool
     """For a subtree that clients are using. Every parent then counts a created or deleted child as it does for a client,
     and the sequence counter and the pzxid of an existing node never fall.
     """
+    @_builtins.property
+    def scope(self) -> Global___ImportScope: ...
+    @_builtins.property
+    def leases(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedLease]: ...
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedKey]: ...
+    @_builtins.property
+    def znodes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedZnode]:
+        """Applied in order, so a parent is created before its children, and deleted after them."""
+
     def __init__(
         self,
         *,
-        scope: global___ImportScope | None = ...,
-        source_revision: builtins.int = ...,
-        leases: collections.abc.Iterable[global___ImportedLease] | None = ...,
-        keys: collections.abc.Iterable[global___ImportedKey] | None = ...,
-        znodes: collections.abc.Iterable[global___ImportedZnode] | None = ...,
-        live: builtins.bool = ...,
+        scope: Global___ImportScope | None = ...,
+        source_revision: _builtins.int = ...,
+        leases: _abc.Iterable[Global___ImportedLease] | None = ...,
+        keys: _abc.Iterable[Global___ImportedKey] | None = ...,
+        znodes: _abc.Iterable[Global___ImportedZnode] | None = ...,
+        live: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["scope", b"scope"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["keys", b"keys", "leases", b"leases", "live", b"live", "scope", b"scope", "source_revision", b"source_revision", "znodes", b"znodes"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["scope", b"scope"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "leases", b"leases", "live", b"live", "scope", b"scope", "source_revision", b"source_revision", "znodes", b"znodes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ImportBatch = ImportBatch
+Global___ImportBatch: _TypeAlias = ImportBatch  # noqa: Y015
 
-@typing_extensions.final
-class ImportedLease(google.protobuf.message.Message):
+@_typing.final
+class ImportedLease(_message.Message):
     """Creates a lease without an owner, or extends such a lease with the same TTL. Any other lease with this id causes
     LEASE_EXISTS.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    REMAINING_MS_FIELD_NUMBER: builtins.int
-    lease_id: builtins.int
-    ttl_ms: builtins.int
-    remaining_ms: builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    REMAINING_MS_FIELD_NUMBER: _builtins.int
+    lease_id: _builtins.int
+    ttl_ms: _builtins.int
+    remaining_ms: _builtins.int
     """From 1 to ttl_ms."""
     def __init__(
         self,
         *,
-        lease_id: builtins.int = ...,
-        ttl_ms: builtins.int = ...,
-        remaining_ms: builtins.int = ...,
+        lease_id: _builtins.int = ...,
+        ttl_ms: _builtins.int = ...,
+        remaining_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["lease_id", b"lease_id", "remaining_ms", b"remaining_ms", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_id", b"lease_id", "remaining_ms", b"remaining_ms", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ImportedLease = ImportedLease
+Global___ImportedLease: _TypeAlias = ImportedLease  # noqa: Y015
 
-@typing_extensions.final
-class ImportedKey(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ImportedKey(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    IF_MOD_REVISION_FIELD_NUMBER: builtins.int
-    MAY_HAVE_EXPIRED_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MOD_REVISION_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    key: builtins.bytes
-    if_mod_revision: builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    IF_MOD_REVISION_FIELD_NUMBER: _builtins.int
+    MAY_HAVE_EXPIRED_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MOD_REVISION_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
+    if_mod_revision: _builtins.int
     """The mod_revision that the key must have; 0 if it must not exist. Not set for no condition."""
-    may_have_expired: builtins.bool
+    may_have_expired: _builtins.bool
     """A missing key also meets the condition."""
-    delete: builtins.bool
+    delete: _builtins.bool
     """Deletes the key. The following fields are then ignored."""
-    value: builtins.bytes
-    create_revision: builtins.int
-    mod_revision: builtins.int
-    version: builtins.int
-    lease_id: builtins.int
+    value: _builtins.bytes
+    create_revision: _builtins.int
+    mod_revision: _builtins.int
+    version: _builtins.int
+    lease_id: _builtins.int
     def __init__(
         self,
         *,
-        key: builtins.bytes = ...,
-        if_mod_revision: builtins.int | None = ...,
-        may_have_expired: builtins.bool = ...,
-        delete: builtins.bool = ...,
-        value: builtins.bytes = ...,
-        create_revision: builtins.int = ...,
-        mod_revision: builtins.int = ...,
-        version: builtins.int = ...,
-        lease_id: builtins.int = ...,
+        key: _builtins.bytes = ...,
+        if_mod_revision: _builtins.int | None = ...,
+        may_have_expired: _builtins.bool = ...,
+        delete: _builtins.bool = ...,
+        value: _builtins.bytes = ...,
+        create_revision: _builtins.int = ...,
+        mod_revision: _builtins.int = ...,
+        version: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision", "if_mod_revision", b"if_mod_revision"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision", "create_revision", b"create_revision", "delete", b"delete", "if_mod_revision", b"if_mod_revision", "key", b"key", "lease_id", b"lease_id", "may_have_expired", b"may_have_expired", "mod_revision", b"mod_revision", "value", b"value", "version", b"version"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_if_mod_revision", b"_if_mod_revision"]) -> typing_extensions.Literal["if_mod_revision"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision", "if_mod_revision", b"if_mod_revision"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision", "create_revision", b"create_revision", "delete", b"delete", "if_mod_revision", b"if_mod_revision", "key", b"key", "lease_id", b"lease_id", "may_have_expired", b"may_have_expired", "mod_revision", b"mod_revision", "value", b"value", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__if_mod_revision: _TypeAlias = _typing.Literal["if_mod_revision"]  # noqa: Y015
+    _WhichOneofArgType__if_mod_revision: _TypeAlias = _typing.Literal["_if_mod_revision", b"_if_mod_revision"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__if_mod_revision) -> _WhichOneofReturnType__if_mod_revision | None: ...
 
-global___ImportedKey = ImportedKey
+Global___ImportedKey: _TypeAlias = ImportedKey  # noqa: Y015
 
-@typing_extensions.final
-class ImportedZnode(google.protobuf.message.Message):
+@_typing.final
+class ImportedZnode(_message.Message):
     """Creates, replaces or deletes a node that is not ephemeral. A parent within the scope keeps its sequence counter and
     its pzxid. ACLs apply as to a client without an identity, unless a role gives the caller `manage` on the path.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ZNODE_FIELD_NUMBER: builtins.int
-    EXPECTED_FIELD_NUMBER: builtins.int
-    MAY_HAVE_EXPIRED_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    DATA_FIELD_NUMBER: builtins.int
-    ACL_FIELD_NUMBER: builtins.int
-    TYPE_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    STAT_FIELD_NUMBER: builtins.int
-    SEQUENCE_FIELD_NUMBER: builtins.int
-    HOLDERS_FIELD_NUMBER: builtins.int
-    znode: builtins.str
+    ZNODE_FIELD_NUMBER: _builtins.int
+    EXPECTED_FIELD_NUMBER: _builtins.int
+    MAY_HAVE_EXPIRED_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    DATA_FIELD_NUMBER: _builtins.int
+    ACL_FIELD_NUMBER: _builtins.int
+    TYPE_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    STAT_FIELD_NUMBER: _builtins.int
+    SEQUENCE_FIELD_NUMBER: _builtins.int
+    HOLDERS_FIELD_NUMBER: _builtins.int
+    znode: _builtins.str
     """The path."""
-    @property
-    def expected(self) -> store_client.v1.zookeeper_pb2.ZnodeStatus:
-        """The mzxid and aversion that the node must have. Not set if the node must not exist."""
-    may_have_expired: builtins.bool
+    may_have_expired: _builtins.bool
     """A missing node also meets the condition."""
-    delete: builtins.bool
+    delete: _builtins.bool
     """Deletes the node, which must have no children. The following fields are then ignored."""
-    data: builtins.bytes
+    data: _builtins.bytes
     """Not set for null."""
-    @property
-    def acl(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.zookeeper_pb2.ZnodeAclEntry]:
-        """With the hashes of digests. Empty for the ACL that gives all permissions to world:anyone."""
-    type: store_client.v1.zookeeper_pb2.ZnodeType.ValueType
+    type: _zookeeper_pb2.ZnodeType.ValueType
     """Persistent, container or TTL."""
-    ttl_ms: builtins.int
-    @property
-    def stat(self) -> store_client.v1.zookeeper_pb2.ZnodeStatus:
+    ttl_ms: _builtins.int
+    sequence: _builtins.int
+    """The number of the next sequential child."""
+    @_builtins.property
+    def expected(self) -> _zookeeper_pb2.ZnodeStatus:
+        """The mzxid and aversion that the node must have. Not set if the node must not exist."""
+
+    @_builtins.property
+    def acl(self) -> _containers.RepeatedCompositeFieldContainer[_zookeeper_pb2.ZnodeAclEntry]:
+        """With the hashes of digests. Empty for the ACL that gives all permissions to world:anyone."""
+
+    @_builtins.property
+    def stat(self) -> _zookeeper_pb2.ZnodeStatus:
         """The zxids, times, version and aversion; the server derives the other fields. The zxid -1 means the revision of
         this write.
         """
-    sequence: builtins.int
-    """The number of the next sequential child."""
-    @property
-    def holders(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ZnodeAclHolder]: ...
+
+    @_builtins.property
+    def holders(self) -> _containers.RepeatedCompositeFieldContainer[Global___ZnodeAclHolder]: ...
     def __init__(
         self,
         *,
-        znode: builtins.str = ...,
-        expected: store_client.v1.zookeeper_pb2.ZnodeStatus | None = ...,
-        may_have_expired: builtins.bool = ...,
-        delete: builtins.bool = ...,
-        data: builtins.bytes | None = ...,
-        acl: collections.abc.Iterable[store_client.v1.zookeeper_pb2.ZnodeAclEntry] | None = ...,
-        type: store_client.v1.zookeeper_pb2.ZnodeType.ValueType = ...,
-        ttl_ms: builtins.int = ...,
-        stat: store_client.v1.zookeeper_pb2.ZnodeStatus | None = ...,
-        sequence: builtins.int = ...,
-        holders: collections.abc.Iterable[global___ZnodeAclHolder] | None = ...,
+        znode: _builtins.str = ...,
+        expected: _zookeeper_pb2.ZnodeStatus | None = ...,
+        may_have_expired: _builtins.bool = ...,
+        delete: _builtins.bool = ...,
+        data: _builtins.bytes | None = ...,
+        acl: _abc.Iterable[_zookeeper_pb2.ZnodeAclEntry] | None = ...,
+        type: _zookeeper_pb2.ZnodeType.ValueType = ...,
+        ttl_ms: _builtins.int = ...,
+        stat: _zookeeper_pb2.ZnodeStatus | None = ...,
+        sequence: _builtins.int = ...,
+        holders: _abc.Iterable[Global___ZnodeAclHolder] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_data", b"_data", "data", b"data", "expected", b"expected", "stat", b"stat"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "delete", b"delete", "expected", b"expected", "holders", b"holders", "may_have_expired", b"may_have_expired", "sequence", b"sequence", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type", "znode", b"znode"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_data", b"_data"]) -> typing_extensions.Literal["data"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_data", b"_data", "data", b"data", "expected", b"expected", "stat", b"stat"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "delete", b"delete", "expected", b"expected", "holders", b"holders", "may_have_expired", b"may_have_expired", "sequence", b"sequence", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type", "znode", b"znode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__data: _TypeAlias = _typing.Literal["data"]  # noqa: Y015
+    _WhichOneofArgType__data: _TypeAlias = _typing.Literal["_data", b"_data"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__data) -> _WhichOneofReturnType__data | None: ...
 
-global___ImportedZnode = ImportedZnode
+Global___ImportedZnode: _TypeAlias = ImportedZnode  # noqa: Y015
 
-@typing_extensions.final
-class ZnodeAclHolder(google.protobuf.message.Message):
+@_typing.final
+class ZnodeAclHolder(_message.Message):
     """The owner of a Store token whose digest is in an ACL. The entry also matches the tokens that replace that token."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ENTRY_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    ROLES_FIELD_NUMBER: builtins.int
-    @property
-    def entry(self) -> store_client.v1.zookeeper_pb2.ZnodeAclEntry:
+    ENTRY_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    ROLES_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
+    @_builtins.property
+    def entry(self) -> _zookeeper_pb2.ZnodeAclEntry:
         """One of the node's entries."""
-    principal: builtins.str
-    @property
-    def roles(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+
+    @_builtins.property
+    def roles(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        entry: store_client.v1.zookeeper_pb2.ZnodeAclEntry | None = ...,
-        principal: builtins.str = ...,
-        roles: collections.abc.Iterable[builtins.str] | None = ...,
+        entry: _zookeeper_pb2.ZnodeAclEntry | None = ...,
+        principal: _builtins.str = ...,
+        roles: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "principal", b"principal", "roles", b"roles"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "principal", b"principal", "roles", b"roles"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ZnodeAclHolder = ZnodeAclHolder
+Global___ZnodeAclHolder: _TypeAlias = ZnodeAclHolder  # noqa: Y015
 
-@typing_extensions.final
-class ImportRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ImportRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    BATCH_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    BATCH_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def batch(self) -> global___ImportBatch: ...
+
+    @_builtins.property
+    def batch(self) -> Global___ImportBatch: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        batch: global___ImportBatch | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        batch: Global___ImportBatch | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "batch", b"batch", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "batch", b"batch", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "batch", b"batch", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "batch", b"batch", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ImportRequest = ImportRequest
+Global___ImportRequest: _TypeAlias = ImportRequest  # noqa: Y015
 
-@typing_extensions.final
-class ImportResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ImportResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CHANGED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    changed: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    CHANGED_FIELD_NUMBER: _builtins.int
+    changed: _builtins.bool
     """Whether a key or znode changed, at the revision in the header."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        changed: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        changed: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["changed", b"changed", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changed", b"changed", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ImportResponse = ImportResponse
+Global___ImportResponse: _TypeAlias = ImportResponse  # noqa: Y015
 
-@typing_extensions.final
-class CheckImportRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CheckImportRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    BATCH_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    @property
-    def batch(self) -> global___ImportBatch: ...
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    BATCH_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    @_builtins.property
+    def batch(self) -> Global___ImportBatch: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        batch: global___ImportBatch | None = ...,
+        namespace: _builtins.str = ...,
+        batch: Global___ImportBatch | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["batch", b"batch"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["batch", b"batch", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["batch", b"batch"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["batch", b"batch", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CheckImportRequest = CheckImportRequest
+Global___CheckImportRequest: _TypeAlias = CheckImportRequest  # noqa: Y015
 
-@typing_extensions.final
-class CheckImportResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CheckImportResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    LIMITS_FIELD_NUMBER: builtins.int
-    EXEMPT_FROM_ACLS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def limits(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportLimit]:
-        """The limits that apply to the scope."""
-    exempt_from_acls: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    LIMITS_FIELD_NUMBER: _builtins.int
+    EXEMPT_FROM_ACLS_FIELD_NUMBER: _builtins.int
+    exempt_from_acls: _builtins.bool
     """Whether the caller is exempt from the ACLs of the scope's znodes."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def limits(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportLimit]:
+        """The limits that apply to the scope."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        limits: collections.abc.Iterable[global___ImportLimit] | None = ...,
-        exempt_from_acls: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        limits: _abc.Iterable[Global___ImportLimit] | None = ...,
+        exempt_from_acls: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["exempt_from_acls", b"exempt_from_acls", "header", b"header", "limits", b"limits"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["exempt_from_acls", b"exempt_from_acls", "header", b"header", "limits", b"limits"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CheckImportResponse = CheckImportResponse
+Global___CheckImportResponse: _TypeAlias = CheckImportResponse  # noqa: Y015
 
-@typing_extensions.final
-class ImportLimit(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ImportLimit(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    NEEDED_FIELD_NUMBER: builtins.int
-    FREE_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    NEEDED_FIELD_NUMBER: _builtins.int
+    FREE_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """The unit and the limit, such as "keys in the namespace's quota"."""
-    needed: builtins.int
+    needed: _builtins.int
     """How much the batch adds; negative if it frees room."""
-    free: builtins.int
+    free: _builtins.int
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        needed: builtins.int = ...,
-        free: builtins.int = ...,
+        name: _builtins.str = ...,
+        needed: _builtins.int = ...,
+        free: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["free", b"free", "name", b"name", "needed", b"needed"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["free", b"free", "name", b"name", "needed", b"needed"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ImportLimit = ImportLimit
+Global___ImportLimit: _TypeAlias = ImportLimit  # noqa: Y015
 
-@typing_extensions.final
-class ListWritesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListWritesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SCOPE_FIELD_NUMBER: builtins.int
-    AFTER_REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    @property
-    def scope(self) -> global___ImportScope: ...
-    after_revision: builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SCOPE_FIELD_NUMBER: _builtins.int
+    AFTER_REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    after_revision: _builtins.int
     """Fails with COMPACTED if the history no longer has the next revision."""
+    @_builtins.property
+    def scope(self) -> Global___ImportScope: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        scope: global___ImportScope | None = ...,
-        after_revision: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        scope: Global___ImportScope | None = ...,
+        after_revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["scope", b"scope"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after_revision", b"after_revision", "namespace", b"namespace", "scope", b"scope"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["scope", b"scope"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_revision", b"after_revision", "namespace", b"namespace", "scope", b"scope"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListWritesRequest = ListWritesRequest
+Global___ListWritesRequest: _TypeAlias = ListWritesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListWritesResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListWritesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REVISIONS_FIELD_NUMBER: builtins.int
-    THROUGH_REVISION_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def revisions(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.int]:
-        """In ascending order, without the expiry of leases and znodes."""
-    through_revision: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    REVISIONS_FIELD_NUMBER: _builtins.int
+    THROUGH_REVISION_FIELD_NUMBER: _builtins.int
+    through_revision: _builtins.int
     """The last revision that the page covers. More pages follow if it is below that of the header."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def revisions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """In ascending order, without the expiry of leases and znodes."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        revisions: collections.abc.Iterable[builtins.int] | None = ...,
-        through_revision: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        revisions: _abc.Iterable[_builtins.int] | None = ...,
+        through_revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "revisions", b"revisions", "through_revision", b"through_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "revisions", b"revisions", "through_revision", b"through_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListWritesResponse = ListWritesResponse
+Global___ListWritesResponse: _TypeAlias = ListWritesResponse  # noqa: Y015
 
-@typing_extensions.final
-class ListZnodesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListZnodesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ZNODE_FIELD_NUMBER: builtins.int
-    START_FIELD_NUMBER: builtins.int
-    znode: builtins.str
+    ZNODE_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    znode: _builtins.str
     """The root of the subtree."""
-    start: builtins.str
+    start: _builtins.str
     """The next_start of the previous page; empty for the first."""
     def __init__(
         self,
         *,
-        znode: builtins.str = ...,
-        start: builtins.str = ...,
+        znode: _builtins.str = ...,
+        start: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["start", b"start", "znode", b"znode"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["start", b"start", "znode", b"znode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListZnodesRequest = ListZnodesRequest
+Global___ListZnodesRequest: _TypeAlias = ListZnodesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListZnodesResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListZnodesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    NODES_FIELD_NUMBER: builtins.int
-    NEXT_START_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def nodes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ImportedZnode]:
-        """Sorted by path, each with its whole stat. Pages are read at different revisions."""
-    next_start: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    NODES_FIELD_NUMBER: _builtins.int
+    NEXT_START_FIELD_NUMBER: _builtins.int
+    next_start: _builtins.str
     """Empty on the last page."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def nodes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedZnode]:
+        """Sorted by path, each with its whole stat. Pages are read at different revisions."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        nodes: collections.abc.Iterable[global___ImportedZnode] | None = ...,
-        next_start: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        nodes: _abc.Iterable[Global___ImportedZnode] | None = ...,
+        next_start: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "next_start", b"next_start", "nodes", b"nodes"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "next_start", b"next_start", "nodes", b"nodes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListZnodesResponse = ListZnodesResponse
+Global___ListZnodesResponse: _TypeAlias = ListZnodesResponse  # noqa: Y015

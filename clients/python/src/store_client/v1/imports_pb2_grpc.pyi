@@ -4,73 +4,105 @@ isort:skip_file
 Writes keys and znodes with the fields that otherwise only the server sets: revisions, versions, times, sequence
 counters and the remaining time of leases. `store migrate` uses this service.
 """
-import abc
-import grpc
-import store_client.v1.imports_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import imports_pb2 as _imports_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class ImportsStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Write: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.imports_pb2.ImportRequest,
-        store_client.v1.imports_pb2.ImportResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> ImportsAsyncStub: ...
+    Write: _grpc.UnaryUnaryMultiCallable[_imports_pb2.ImportRequest, _imports_pb2.ImportResponse]
     """Applies a batch atomically, at one revision. Needs feature level 12, and `read`, `write` and `manage` on the whole
     scope. Fails with VERSION_CONFLICT if a condition is false.
     """
-    Check: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.imports_pb2.CheckImportRequest,
-        store_client.v1.imports_pb2.CheckImportResponse,
-    ]
+    Check: _grpc.UnaryUnaryMultiCallable[_imports_pb2.CheckImportRequest, _imports_pb2.CheckImportResponse]
     """Validates and authorizes a batch like Write, and returns its size and the free room. It changes nothing, and does
     not evaluate the conditions.
     """
-    ListWrites: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.imports_pb2.ListWritesRequest,
-        store_client.v1.imports_pb2.ListWritesResponse,
-    ]
+    ListWrites: _grpc.UnaryUnaryMultiCallable[_imports_pb2.ListWritesRequest, _imports_pb2.ListWritesResponse]
     """Returns one page of the revisions at which clients or imports changed a scope. Needs `read` on the scope."""
-    ListZnodes: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.imports_pb2.ListZnodesRequest,
-        store_client.v1.imports_pb2.ListZnodesResponse,
-    ]
+    ListZnodes: _grpc.UnaryUnaryMultiCallable[_imports_pb2.ListZnodesRequest, _imports_pb2.ListZnodesResponse]
     """Returns one page of a subtree in the form that Write takes, without ephemeral nodes and /zookeeper. Needs `read` on
     the subtree. Fails with PERMISSION_DENIED if an ACL hides a node or its digests from the caller.
     """
 
-class ImportsServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class ImportsAsyncStub(ImportsStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Write: _aio.UnaryUnaryMultiCallable[_imports_pb2.ImportRequest, _imports_pb2.ImportResponse]  # type: ignore[assignment]
+    """Applies a batch atomically, at one revision. Needs feature level 12, and `read`, `write` and `manage` on the whole
+    scope. Fails with VERSION_CONFLICT if a condition is false.
+    """
+    Check: _aio.UnaryUnaryMultiCallable[_imports_pb2.CheckImportRequest, _imports_pb2.CheckImportResponse]  # type: ignore[assignment]
+    """Validates and authorizes a batch like Write, and returns its size and the free room. It changes nothing, and does
+    not evaluate the conditions.
+    """
+    ListWrites: _aio.UnaryUnaryMultiCallable[_imports_pb2.ListWritesRequest, _imports_pb2.ListWritesResponse]  # type: ignore[assignment]
+    """Returns one page of the revisions at which clients or imports changed a scope. Needs `read` on the scope."""
+    ListZnodes: _aio.UnaryUnaryMultiCallable[_imports_pb2.ListZnodesRequest, _imports_pb2.ListZnodesResponse]  # type: ignore[assignment]
+    """Returns one page of a subtree in the form that Write takes, without ephemeral nodes and /zookeeper. Needs `read` on
+    the subtree. Fails with PERMISSION_DENIED if an ACL hides a node or its digests from the caller.
+    """
+
+class ImportsServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Write(
         self,
-        request: store_client.v1.imports_pb2.ImportRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.imports_pb2.ImportResponse:
+        request: _imports_pb2.ImportRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_imports_pb2.ImportResponse, _abc.Awaitable[_imports_pb2.ImportResponse]]:
         """Applies a batch atomically, at one revision. Needs feature level 12, and `read`, `write` and `manage` on the whole
         scope. Fails with VERSION_CONFLICT if a condition is false.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Check(
         self,
-        request: store_client.v1.imports_pb2.CheckImportRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.imports_pb2.CheckImportResponse:
+        request: _imports_pb2.CheckImportRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_imports_pb2.CheckImportResponse, _abc.Awaitable[_imports_pb2.CheckImportResponse]]:
         """Validates and authorizes a batch like Write, and returns its size and the free room. It changes nothing, and does
         not evaluate the conditions.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListWrites(
         self,
-        request: store_client.v1.imports_pb2.ListWritesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.imports_pb2.ListWritesResponse:
+        request: _imports_pb2.ListWritesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_imports_pb2.ListWritesResponse, _abc.Awaitable[_imports_pb2.ListWritesResponse]]:
         """Returns one page of the revisions at which clients or imports changed a scope. Needs `read` on the scope."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListZnodes(
         self,
-        request: store_client.v1.imports_pb2.ListZnodesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.imports_pb2.ListZnodesResponse:
+        request: _imports_pb2.ListZnodesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_imports_pb2.ListZnodesResponse, _abc.Awaitable[_imports_pb2.ListZnodesResponse]]:
         """Returns one page of a subtree in the form that Write takes, without ephemeral nodes and /zookeeper. Needs `read` on
         the subtree. Fails with PERMISSION_DENIED if an ACL hides a node or its digests from the caller.
         """
 
-def add_ImportsServicer_to_server(servicer: ImportsServicer, server: grpc.Server) -> None: ...
+def add_ImportsServicer_to_server(servicer: ImportsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

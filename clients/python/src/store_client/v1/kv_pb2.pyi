@@ -4,29 +4,30 @@ isort:skip_file
 The key-value service: an MVCC store of ordered byte keys with a global revision. Keys can be read at any revision
 that has not been compacted, and are written by transactions.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _SortTarget:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _SortTargetEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_SortTarget.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _SortTargetEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_SortTarget.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     SORT_TARGET_KEY: _SortTarget.ValueType  # 0
     SORT_TARGET_VERSION: _SortTarget.ValueType  # 1
     SORT_TARGET_CREATE_REVISION: _SortTarget.ValueType  # 2
@@ -41,14 +42,14 @@ SORT_TARGET_VERSION: SortTarget.ValueType  # 1
 SORT_TARGET_CREATE_REVISION: SortTarget.ValueType  # 2
 SORT_TARGET_MOD_REVISION: SortTarget.ValueType  # 3
 SORT_TARGET_VALUE: SortTarget.ValueType  # 4
-global___SortTarget = SortTarget
+Global___SortTarget: _TypeAlias = SortTarget  # noqa: Y015
 
 class _SortOrder:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _SortOrderEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_SortOrder.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _SortOrderEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_SortOrder.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     SORT_ORDER_ASCENDING: _SortOrder.ValueType  # 0
     SORT_ORDER_DESCENDING: _SortOrder.ValueType  # 1
 
@@ -56,755 +57,855 @@ class SortOrder(_SortOrder, metaclass=_SortOrderEnumTypeWrapper): ...
 
 SORT_ORDER_ASCENDING: SortOrder.ValueType  # 0
 SORT_ORDER_DESCENDING: SortOrder.ValueType  # 1
-global___SortOrder = SortOrder
+Global___SortOrder: _TypeAlias = SortOrder  # noqa: Y015
 
-@typing_extensions.final
-class GetRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GetRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    key: builtins.bytes
+    key: _builtins.bytes
     """The key, 1 to 4096 bytes."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    revision: builtins.int
+    revision: _builtins.int
     """Revision to read at; 0 means the current one. OUT_OF_RANGE/COMPACTED below the compaction revision,
     OUT_OF_RANGE/FUTURE_REVISION above the current one.
     """
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        key: builtins.bytes = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        revision: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        key: _builtins.bytes = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "namespace", b"namespace", "read", b"read", "revision", b"revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "namespace", b"namespace", "read", b"read", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GetRequest = GetRequest
+Global___GetRequest: _TypeAlias = GetRequest  # noqa: Y015
 
-@typing_extensions.final
-class GetResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GetResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ENTRY_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def entry(self) -> store_client.v1.common_pb2.KeyValue:
+    HEADER_FIELD_NUMBER: _builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def entry(self) -> _common_pb2.KeyValue:
         """The entry; absent if the key does not exist at that revision."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        entry: store_client.v1.common_pb2.KeyValue | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        entry: _common_pb2.KeyValue | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_entry", b"_entry", "entry", b"entry", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_entry", b"_entry", "entry", b"entry", "header", b"header"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_entry", b"_entry"]) -> typing_extensions.Literal["entry"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_entry", b"_entry", "entry", b"entry", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_entry", b"_entry", "entry", b"entry", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__entry: _TypeAlias = _typing.Literal["entry"]  # noqa: Y015
+    _WhichOneofArgType__entry: _TypeAlias = _typing.Literal["_entry", b"_entry"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__entry) -> _WhichOneofReturnType__entry | None: ...
 
-global___GetResponse = GetResponse
+Global___GetResponse: _TypeAlias = GetResponse  # noqa: Y015
 
-@typing_extensions.final
-class Range(google.protobuf.message.Message):
+@_typing.final
+class Range(_message.Message):
     """A read of many keys; also an operation of a transaction."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEYS_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    KEYS_ONLY_FIELD_NUMBER: builtins.int
-    COUNT_ONLY_FIELD_NUMBER: builtins.int
-    SORT_BY_FIELD_NUMBER: builtins.int
-    SORT_ORDER_FIELD_NUMBER: builtins.int
-    MIN_MOD_REVISION_FIELD_NUMBER: builtins.int
-    MAX_MOD_REVISION_FIELD_NUMBER: builtins.int
-    MIN_CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MAX_CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MAX_BYTES_FIELD_NUMBER: builtins.int
-    CONTINUATION_FIELD_NUMBER: builtins.int
-    WITH_COUNT_FIELD_NUMBER: builtins.int
-    @property
-    def keys(self) -> store_client.v1.common_pb2.KeySelector:
-        """The keys to read."""
-    limit: builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    KEYS_ONLY_FIELD_NUMBER: _builtins.int
+    COUNT_ONLY_FIELD_NUMBER: _builtins.int
+    SORT_BY_FIELD_NUMBER: _builtins.int
+    SORT_ORDER_FIELD_NUMBER: _builtins.int
+    MIN_MOD_REVISION_FIELD_NUMBER: _builtins.int
+    MAX_MOD_REVISION_FIELD_NUMBER: _builtins.int
+    MIN_CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MAX_CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MAX_BYTES_FIELD_NUMBER: _builtins.int
+    CONTINUATION_FIELD_NUMBER: _builtins.int
+    WITH_COUNT_FIELD_NUMBER: _builtins.int
+    limit: _builtins.int
     """Maximum number of entries, 0 to 10,000; 0 means 10,000."""
-    revision: builtins.int
+    revision: _builtins.int
     """Revision to read at; 0 means the current one. In a transaction that writes it must be 0, and the read sees the
     transaction's earlier writes.
     """
-    keys_only: builtins.bool
+    keys_only: _builtins.bool
     """Omits the values."""
-    count_only: builtins.bool
+    count_only: _builtins.bool
     """Returns only the count."""
-    sort_by: global___SortTarget.ValueType
+    sort_by: Global___SortTarget.ValueType
     """The field to sort by. Sorting by anything but KEY scans all matching entries and returns no continuation token. It
     fails with RESOURCE_EXHAUSTED/RESULT_TOO_LARGE if more than 100,000 entries match.
     """
-    sort_order: global___SortOrder.ValueType
+    sort_order: Global___SortOrder.ValueType
     """Sort direction."""
-    min_mod_revision: builtins.int
+    min_mod_revision: _builtins.int
     """Only entries with mod_revision >= this; 0 means no bound."""
-    max_mod_revision: builtins.int
+    max_mod_revision: _builtins.int
     """Only entries with mod_revision <= this; 0 means no bound."""
-    min_create_revision: builtins.int
+    min_create_revision: _builtins.int
     """Only entries with create_revision >= this; 0 means no bound."""
-    max_create_revision: builtins.int
+    max_create_revision: _builtins.int
     """Only entries with create_revision <= this; 0 means no bound."""
-    max_bytes: builtins.int
+    max_bytes: _builtins.int
     """Maximum bytes of keys and values in the page, at most 4 MiB; 0 means 1 MiB. It can cut a page off before `limit` is
     reached, but the first entry is always returned.
     """
-    continuation: builtins.bytes
+    continuation: _builtins.bytes
     """The continuation token of the previous page. The read resumes after that page, at the same revision. All other
     fields must be the same as in the first request (INVALID_ARGUMENT otherwise).
     """
-    with_count: builtins.bool
+    with_count: _builtins.bool
     """Also counts all matching keys, not only those of the page. This scans the rest of the range. Only the first page
     has the count.
     """
+    @_builtins.property
+    def keys(self) -> _common_pb2.KeySelector:
+        """The keys to read."""
+
     def __init__(
         self,
         *,
-        keys: store_client.v1.common_pb2.KeySelector | None = ...,
-        limit: builtins.int = ...,
-        revision: builtins.int = ...,
-        keys_only: builtins.bool = ...,
-        count_only: builtins.bool = ...,
-        sort_by: global___SortTarget.ValueType = ...,
-        sort_order: global___SortOrder.ValueType = ...,
-        min_mod_revision: builtins.int = ...,
-        max_mod_revision: builtins.int = ...,
-        min_create_revision: builtins.int = ...,
-        max_create_revision: builtins.int = ...,
-        max_bytes: builtins.int = ...,
-        continuation: builtins.bytes = ...,
-        with_count: builtins.bool = ...,
+        keys: _common_pb2.KeySelector | None = ...,
+        limit: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        keys_only: _builtins.bool = ...,
+        count_only: _builtins.bool = ...,
+        sort_by: Global___SortTarget.ValueType = ...,
+        sort_order: Global___SortOrder.ValueType = ...,
+        min_mod_revision: _builtins.int = ...,
+        max_mod_revision: _builtins.int = ...,
+        min_create_revision: _builtins.int = ...,
+        max_create_revision: _builtins.int = ...,
+        max_bytes: _builtins.int = ...,
+        continuation: _builtins.bytes = ...,
+        with_count: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["keys", b"keys"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["continuation", b"continuation", "count_only", b"count_only", "keys", b"keys", "keys_only", b"keys_only", "limit", b"limit", "max_bytes", b"max_bytes", "max_create_revision", b"max_create_revision", "max_mod_revision", b"max_mod_revision", "min_create_revision", b"min_create_revision", "min_mod_revision", b"min_mod_revision", "revision", b"revision", "sort_by", b"sort_by", "sort_order", b"sort_order", "with_count", b"with_count"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["continuation", b"continuation", "count_only", b"count_only", "keys", b"keys", "keys_only", b"keys_only", "limit", b"limit", "max_bytes", b"max_bytes", "max_create_revision", b"max_create_revision", "max_mod_revision", b"max_mod_revision", "min_create_revision", b"min_create_revision", "min_mod_revision", b"min_mod_revision", "revision", b"revision", "sort_by", b"sort_by", "sort_order", b"sort_order", "with_count", b"with_count"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Range = Range
+Global___Range: _TypeAlias = Range  # noqa: Y015
 
-@typing_extensions.final
-class RangeResult(google.protobuf.message.Message):
+@_typing.final
+class RangeResult(_message.Message):
     """The result of a Range."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ENTRIES_FIELD_NUMBER: builtins.int
-    COUNT_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    CONTINUATION_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.KeyValue]:
-        """The entries, in the requested order."""
-    count: builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    CONTINUATION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
     """Number of all matching keys if count_only or with_count was set, or if the first page is the complete result;
     otherwise -1.
     """
-    more: builtins.bool
+    more: _builtins.bool
     """More entries match than were returned."""
-    continuation: builtins.bytes
+    continuation: _builtins.bytes
     """Send it back as Range.continuation to get the next page; empty if there is none."""
-    revision: builtins.int
+    revision: _builtins.int
     """The revision that was read."""
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.KeyValue]:
+        """The entries, in the requested order."""
+
     def __init__(
         self,
         *,
-        entries: collections.abc.Iterable[store_client.v1.common_pb2.KeyValue] | None = ...,
-        count: builtins.int = ...,
-        more: builtins.bool = ...,
-        continuation: builtins.bytes = ...,
-        revision: builtins.int = ...,
+        entries: _abc.Iterable[_common_pb2.KeyValue] | None = ...,
+        count: _builtins.int = ...,
+        more: _builtins.bool = ...,
+        continuation: _builtins.bytes = ...,
+        revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["continuation", b"continuation", "count", b"count", "entries", b"entries", "more", b"more", "revision", b"revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["continuation", b"continuation", "count", b"count", "entries", b"entries", "more", b"more", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RangeResult = RangeResult
+Global___RangeResult: _TypeAlias = RangeResult  # noqa: Y015
 
-@typing_extensions.final
-class RangeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RangeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    RANGE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    RANGE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
         """Read consistency."""
-    @property
-    def range(self) -> global___Range:
+
+    @_builtins.property
+    def range(self) -> Global___Range:
         """What to read."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        range: global___Range | None = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        range: Global___Range | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["range", b"range", "read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "range", b"range", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["range", b"range", "read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "range", b"range", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RangeRequest = RangeRequest
+Global___RangeRequest: _TypeAlias = RangeRequest  # noqa: Y015
 
-@typing_extensions.final
-class RangeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RangeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESULT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def result(self) -> global___RangeResult: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESULT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def result(self) -> Global___RangeResult: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        result: global___RangeResult | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        result: Global___RangeResult | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RangeResponse = RangeResponse
+Global___RangeResponse: _TypeAlias = RangeResponse  # noqa: Y015
 
-@typing_extensions.final
-class RangeChunk(google.protobuf.message.Message):
+@_typing.final
+class RangeChunk(_message.Message):
     """A part of a streamed range. The header is in every chunk, with the same revision."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    TOTAL_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.KeyValue]:
-        """The entries that follow those of the previous chunk."""
-    total: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    total: _builtins.int
     """Set in the last chunk only: how many entries the whole stream had."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.KeyValue]:
+        """The entries that follow those of the previous chunk."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        entries: collections.abc.Iterable[store_client.v1.common_pb2.KeyValue] | None = ...,
-        total: builtins.int | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        entries: _abc.Iterable[_common_pb2.KeyValue] | None = ...,
+        total: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_total", b"_total", "header", b"header", "total", b"total"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_total", b"_total", "entries", b"entries", "header", b"header", "total", b"total"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_total", b"_total"]) -> typing_extensions.Literal["total"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_total", b"_total", "header", b"header", "total", b"total"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_total", b"_total", "entries", b"entries", "header", b"header", "total", b"total"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__total: _TypeAlias = _typing.Literal["total"]  # noqa: Y015
+    _WhichOneofArgType__total: _TypeAlias = _typing.Literal["_total", b"_total"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__total) -> _WhichOneofReturnType__total | None: ...
 
-global___RangeChunk = RangeChunk
+Global___RangeChunk: _TypeAlias = RangeChunk  # noqa: Y015
 
-@typing_extensions.final
-class KeySummary(google.protobuf.message.Message):
+@_typing.final
+class KeySummary(_message.Message):
     """A key in a listing or in the result of a search."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ENTRY_FIELD_NUMBER: builtins.int
-    VALUE_SIZE_FIELD_NUMBER: builtins.int
-    VALUE_PREVIEW_FIELD_NUMBER: builtins.int
-    @property
-    def entry(self) -> store_client.v1.common_pb2.KeyValue:
-        """The key and its metadata, without the value."""
-    value_size: builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    VALUE_SIZE_FIELD_NUMBER: _builtins.int
+    VALUE_PREVIEW_FIELD_NUMBER: _builtins.int
+    value_size: _builtins.int
     """Size of the value in bytes."""
-    value_preview: builtins.bytes
+    value_preview: _builtins.bytes
     """The first 128 bytes of the value."""
+    @_builtins.property
+    def entry(self) -> _common_pb2.KeyValue:
+        """The key and its metadata, without the value."""
+
     def __init__(
         self,
         *,
-        entry: store_client.v1.common_pb2.KeyValue | None = ...,
-        value_size: builtins.int = ...,
-        value_preview: builtins.bytes = ...,
+        entry: _common_pb2.KeyValue | None = ...,
+        value_size: _builtins.int = ...,
+        value_preview: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entry", b"entry", "value_preview", b"value_preview", "value_size", b"value_size"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "value_preview", b"value_preview", "value_size", b"value_size"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeySummary = KeySummary
+Global___KeySummary: _TypeAlias = KeySummary  # noqa: Y015
 
-@typing_extensions.final
-class KeyListRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class KeyListRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    DELIMITER_FIELD_NUMBER: builtins.int
-    START_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    DELIMITER_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    prefix: builtins.bytes
+    prefix: _builtins.bytes
     """Only keys that start with these bytes; empty means every key of the namespace. At most 4096 bytes."""
-    delimiter: builtins.bytes
+    delimiter: _builtins.bytes
     """Groups the keys that contain these bytes after the prefix, such as "/"; empty lists every key. At most 4096 bytes."""
-    start: builtins.bytes
+    start: _builtins.bytes
     """Only keys that are equal to or greater than this one; empty starts at the first. At most 4096 bytes."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of keys and common prefixes together, 0 to 10,000; 0 means 10,000."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        prefix: builtins.bytes = ...,
-        delimiter: builtins.bytes = ...,
-        start: builtins.bytes = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        prefix: _builtins.bytes = ...,
+        delimiter: _builtins.bytes = ...,
+        start: _builtins.bytes = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["delimiter", b"delimiter", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "start", b"start"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["delimiter", b"delimiter", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "start", b"start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeyListRequest = KeyListRequest
+Global___KeyListRequest: _TypeAlias = KeyListRequest  # noqa: Y015
 
-@typing_extensions.final
-class KeyListResponse(google.protobuf.message.Message):
+@_typing.final
+class KeyListResponse(_message.Message):
     """One page of a listing. Each page reflects the revision in its own header."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    COMMON_PREFIXES_FIELD_NUMBER: builtins.int
-    NEXT_START_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def keys(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KeySummary]:
-        """The keys that do not contain the delimiter after the prefix, in ascending order."""
-    @property
-    def common_prefixes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.bytes]:
-        """The other keys, cut off after the first delimiter that follows the prefix; distinct and in ascending order."""
-    next_start: builtins.bytes
+    HEADER_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    COMMON_PREFIXES_FIELD_NUMBER: _builtins.int
+    NEXT_START_FIELD_NUMBER: _builtins.int
+    next_start: _builtins.bytes
     """Send it as `start` to get the next page; empty on the last page. A page may end before `limit` is reached."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedCompositeFieldContainer[Global___KeySummary]:
+        """The keys that do not contain the delimiter after the prefix, in ascending order."""
+
+    @_builtins.property
+    def common_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The other keys, cut off after the first delimiter that follows the prefix; distinct and in ascending order."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        keys: collections.abc.Iterable[global___KeySummary] | None = ...,
-        common_prefixes: collections.abc.Iterable[builtins.bytes] | None = ...,
-        next_start: builtins.bytes = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        keys: _abc.Iterable[Global___KeySummary] | None = ...,
+        common_prefixes: _abc.Iterable[_builtins.bytes] | None = ...,
+        next_start: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["common_prefixes", b"common_prefixes", "header", b"header", "keys", b"keys", "next_start", b"next_start"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["common_prefixes", b"common_prefixes", "header", b"header", "keys", b"keys", "next_start", b"next_start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeyListResponse = KeyListResponse
+Global___KeyListResponse: _TypeAlias = KeyListResponse  # noqa: Y015
 
-@typing_extensions.final
-class KeySearchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class KeySearchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    TEXT_FIELD_NUMBER: builtins.int
-    CASE_SENSITIVE_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    START_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    CASE_SENSITIVE_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    text: builtins.bytes
+    text: _builtins.bytes
     """The bytes to find anywhere in a key, 1 to 4096."""
-    case_sensitive: builtins.bool
+    case_sensitive: _builtins.bool
     """Distinguishes A-Z from a-z. All other bytes must always be equal."""
-    prefix: builtins.bytes
+    prefix: _builtins.bytes
     """Only keys that start with these bytes; empty means every key of the namespace. At most 4096 bytes."""
-    start: builtins.bytes
+    start: _builtins.bytes
     """Only keys that are equal to or greater than this one; empty starts at the first. At most 4096 bytes."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of keys, 0 to 10,000; 0 means 10,000."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        text: builtins.bytes = ...,
-        case_sensitive: builtins.bool = ...,
-        prefix: builtins.bytes = ...,
-        start: builtins.bytes = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        text: _builtins.bytes = ...,
+        case_sensitive: _builtins.bool = ...,
+        prefix: _builtins.bytes = ...,
+        start: _builtins.bytes = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["case_sensitive", b"case_sensitive", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "start", b"start", "text", b"text"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["case_sensitive", b"case_sensitive", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "start", b"start", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeySearchRequest = KeySearchRequest
+Global___KeySearchRequest: _TypeAlias = KeySearchRequest  # noqa: Y015
 
-@typing_extensions.final
-class KeySearchResponse(google.protobuf.message.Message):
+@_typing.final
+class KeySearchResponse(_message.Message):
     """One page of a search. One call examines at most 50,000 keys, so a page may be empty although later keys match."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    NEXT_START_FIELD_NUMBER: builtins.int
-    EXAMINED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def keys(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KeySummary]:
-        """The matching keys, in ascending order."""
-    next_start: builtins.bytes
+    HEADER_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    NEXT_START_FIELD_NUMBER: _builtins.int
+    EXAMINED_FIELD_NUMBER: _builtins.int
+    next_start: _builtins.bytes
     """Send it as `start` to continue the search; empty if all keys have been examined."""
-    examined: builtins.int
+    examined: _builtins.int
     """How many keys this call examined."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedCompositeFieldContainer[Global___KeySummary]:
+        """The matching keys, in ascending order."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        keys: collections.abc.Iterable[global___KeySummary] | None = ...,
-        next_start: builtins.bytes = ...,
-        examined: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        keys: _abc.Iterable[Global___KeySummary] | None = ...,
+        next_start: _builtins.bytes = ...,
+        examined: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["examined", b"examined", "header", b"header", "keys", b"keys", "next_start", b"next_start"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["examined", b"examined", "header", b"header", "keys", b"keys", "next_start", b"next_start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeySearchResponse = KeySearchResponse
+Global___KeySearchResponse: _TypeAlias = KeySearchResponse  # noqa: Y015
 
-@typing_extensions.final
-class KeyHistoryRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class KeyHistoryRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    MAX_REVISION_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    OMIT_VALUES_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    MAX_REVISION_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    OMIT_VALUES_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    key: builtins.bytes
+    key: _builtins.bytes
     """The key, 1 to 4096 bytes. It need not exist any more."""
-    max_revision: builtins.int
+    max_revision: _builtins.int
     """Only changes at or before this revision; 0 starts at the newest."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of changes, 0 to 10,000; 0 means 10,000."""
-    omit_values: builtins.bool
+    omit_values: _builtins.bool
     """Omits the values."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        key: builtins.bytes = ...,
-        max_revision: builtins.int = ...,
-        limit: builtins.int = ...,
-        omit_values: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        key: _builtins.bytes = ...,
+        max_revision: _builtins.int = ...,
+        limit: _builtins.int = ...,
+        omit_values: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "limit", b"limit", "max_revision", b"max_revision", "namespace", b"namespace", "omit_values", b"omit_values", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "limit", b"limit", "max_revision", b"max_revision", "namespace", b"namespace", "omit_values", b"omit_values", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeyHistoryRequest = KeyHistoryRequest
+Global___KeyHistoryRequest: _TypeAlias = KeyHistoryRequest  # noqa: Y015
 
-@typing_extensions.final
-class KeyChange(google.protobuf.message.Message):
+@_typing.final
+class KeyChange(_message.Message):
     """One put or deletion of a key."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    DELETED_FIELD_NUMBER: builtins.int
-    ENTRY_FIELD_NUMBER: builtins.int
-    VALUE_SIZE_FIELD_NUMBER: builtins.int
-    deleted: builtins.bool
+    DELETED_FIELD_NUMBER: _builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    VALUE_SIZE_FIELD_NUMBER: _builtins.int
+    deleted: _builtins.bool
     """Whether the key was deleted."""
-    @property
-    def entry(self) -> store_client.v1.common_pb2.KeyValue:
-        """The entry that was put. For a deletion: key, and mod_revision, modified_at_ms and modified_by of the deletion."""
-    value_size: builtins.int
+    value_size: _builtins.int
     """Size of the value in bytes, also if the value is omitted."""
+    @_builtins.property
+    def entry(self) -> _common_pb2.KeyValue:
+        """The entry that was put. For a deletion: key, and mod_revision, modified_at_ms and modified_by of the deletion."""
+
     def __init__(
         self,
         *,
-        deleted: builtins.bool = ...,
-        entry: store_client.v1.common_pb2.KeyValue | None = ...,
-        value_size: builtins.int = ...,
+        deleted: _builtins.bool = ...,
+        entry: _common_pb2.KeyValue | None = ...,
+        value_size: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["entry", b"entry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["deleted", b"deleted", "entry", b"entry", "value_size", b"value_size"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deleted", b"deleted", "entry", b"entry", "value_size", b"value_size"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeyChange = KeyChange
+Global___KeyChange: _TypeAlias = KeyChange  # noqa: Y015
 
-@typing_extensions.final
-class KeyHistoryResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class KeyHistoryResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CHANGES_FIELD_NUMBER: builtins.int
-    NEXT_MAX_REVISION_FIELD_NUMBER: builtins.int
-    COMPACT_REVISION_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def changes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KeyChange]:
-        """The changes, newest first."""
-    next_max_revision: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    CHANGES_FIELD_NUMBER: _builtins.int
+    NEXT_MAX_REVISION_FIELD_NUMBER: _builtins.int
+    COMPACT_REVISION_FIELD_NUMBER: _builtins.int
+    next_max_revision: _builtins.int
     """Send it as `max_revision` to get the next page; 0 on the last page. A page may end before `limit` is reached."""
-    compact_revision: builtins.int
+    compact_revision: _builtins.int
     """The compaction revision; 0 if the history was never compacted. The history is complete from this revision on. Of
     the changes before it, only the put that was still current at this revision remains.
     """
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___KeyChange]:
+        """The changes, newest first."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        changes: collections.abc.Iterable[global___KeyChange] | None = ...,
-        next_max_revision: builtins.int = ...,
-        compact_revision: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        changes: _abc.Iterable[Global___KeyChange] | None = ...,
+        next_max_revision: _builtins.int = ...,
+        compact_revision: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["changes", b"changes", "compact_revision", b"compact_revision", "header", b"header", "next_max_revision", b"next_max_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "compact_revision", b"compact_revision", "header", b"header", "next_max_revision", b"next_max_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KeyHistoryResponse = KeyHistoryResponse
+Global___KeyHistoryResponse: _TypeAlias = KeyHistoryResponse  # noqa: Y015
 
-@typing_extensions.final
-class Put(google.protobuf.message.Message):
+@_typing.final
+class Put(_message.Message):
     """A put of one key; also an operation of a transaction."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEY_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    RETURN_PREVIOUS_FIELD_NUMBER: builtins.int
-    KEEP_VALUE_FIELD_NUMBER: builtins.int
-    KEEP_LEASE_FIELD_NUMBER: builtins.int
-    APPEND_REVISION_FIELD_NUMBER: builtins.int
-    REQUIRED_LOCKS_FIELD_NUMBER: builtins.int
-    key: builtins.bytes
+    KEY_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    RETURN_PREVIOUS_FIELD_NUMBER: _builtins.int
+    KEEP_VALUE_FIELD_NUMBER: _builtins.int
+    KEEP_LEASE_FIELD_NUMBER: _builtins.int
+    APPEND_REVISION_FIELD_NUMBER: _builtins.int
+    REQUIRED_LOCKS_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
     """The key, 1 to 4096 bytes."""
-    value: builtins.bytes
+    value: _builtins.bytes
     """The value, 0 to 1 MiB. Must be empty with keep_value."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """Lease to attach the key to; 0 detaches the key from any lease. Fails with NOT_FOUND/LEASE_NOT_FOUND if there is no
     such lease. Must be 0 with keep_lease.
     """
-    return_previous: builtins.bool
+    return_previous: _builtins.bool
     """Returns the previous entry."""
-    keep_value: builtins.bool
+    keep_value: _builtins.bool
     """Keeps the current value and changes only the lease. NOT_FOUND/KEY_NOT_FOUND if the key does not exist."""
-    keep_lease: builtins.bool
+    keep_lease: _builtins.bool
     """Keeps the current lease and changes only the value. NOT_FOUND/KEY_NOT_FOUND if the key does not exist."""
-    append_revision: builtins.bool
+    append_revision: _builtins.bool
     """Appends the transaction's revision to the key, as 8 big-endian bytes, so that keys with the same prefix sort in
     creation order. The whole key is at most 4096 bytes. Cannot be combined with keep_value or keep_lease, because the
     key is always new.
     """
-    @property
-    def required_locks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.LockGuard]:
+    @_builtins.property
+    def required_locks(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.LockGuard]:
         """Locks that must be held when the put is applied; see Txn.required_locks."""
+
     def __init__(
         self,
         *,
-        key: builtins.bytes = ...,
-        value: builtins.bytes = ...,
-        lease_id: builtins.int = ...,
-        return_previous: builtins.bool = ...,
-        keep_value: builtins.bool = ...,
-        keep_lease: builtins.bool = ...,
-        append_revision: builtins.bool = ...,
-        required_locks: collections.abc.Iterable[store_client.v1.common_pb2.LockGuard] | None = ...,
+        key: _builtins.bytes = ...,
+        value: _builtins.bytes = ...,
+        lease_id: _builtins.int = ...,
+        return_previous: _builtins.bool = ...,
+        keep_value: _builtins.bool = ...,
+        keep_lease: _builtins.bool = ...,
+        append_revision: _builtins.bool = ...,
+        required_locks: _abc.Iterable[_common_pb2.LockGuard] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["append_revision", b"append_revision", "keep_lease", b"keep_lease", "keep_value", b"keep_value", "key", b"key", "lease_id", b"lease_id", "required_locks", b"required_locks", "return_previous", b"return_previous", "value", b"value"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["append_revision", b"append_revision", "keep_lease", b"keep_lease", "keep_value", b"keep_value", "key", b"key", "lease_id", b"lease_id", "required_locks", b"required_locks", "return_previous", b"return_previous", "value", b"value"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Put = Put
+Global___Put: _TypeAlias = Put  # noqa: Y015
 
-@typing_extensions.final
-class PutResult(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class PutResult(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PREVIOUS_FIELD_NUMBER: builtins.int
-    KEY_FIELD_NUMBER: builtins.int
-    @property
-    def previous(self) -> store_client.v1.common_pb2.KeyValue:
-        """The previous entry, if it was requested and the key existed."""
-    key: builtins.bytes
+    PREVIOUS_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
     """The whole key, if a revision was appended to it."""
+    @_builtins.property
+    def previous(self) -> _common_pb2.KeyValue:
+        """The previous entry, if it was requested and the key existed."""
+
     def __init__(
         self,
         *,
-        previous: store_client.v1.common_pb2.KeyValue | None = ...,
-        key: builtins.bytes = ...,
+        previous: _common_pb2.KeyValue | None = ...,
+        key: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_previous", b"_previous", "previous", b"previous"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_previous", b"_previous", "key", b"key", "previous", b"previous"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_previous", b"_previous"]) -> typing_extensions.Literal["previous"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_previous", b"_previous", "previous", b"previous"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous", b"_previous", "key", b"key", "previous", b"previous"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__previous: _TypeAlias = _typing.Literal["previous"]  # noqa: Y015
+    _WhichOneofArgType__previous: _TypeAlias = _typing.Literal["_previous", b"_previous"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__previous) -> _WhichOneofReturnType__previous | None: ...
 
-global___PutResult = PutResult
+Global___PutResult: _TypeAlias = PutResult  # noqa: Y015
 
-@typing_extensions.final
-class PutRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class PutRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    PUT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    PUT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def put(self) -> global___Put: ...
+
+    @_builtins.property
+    def put(self) -> Global___Put: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        put: global___Put | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        put: Global___Put | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation", "put", b"put"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "put", b"put"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation", "put", b"put"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "put", b"put"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___PutRequest = PutRequest
+Global___PutRequest: _TypeAlias = PutRequest  # noqa: Y015
 
-@typing_extensions.final
-class PutResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class PutResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESULT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def result(self) -> global___PutResult: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESULT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def result(self) -> Global___PutResult: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        result: global___PutResult | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        result: Global___PutResult | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___PutResponse = PutResponse
+Global___PutResponse: _TypeAlias = PutResponse  # noqa: Y015
 
-@typing_extensions.final
-class Delete(google.protobuf.message.Message):
+@_typing.final
+class Delete(_message.Message):
     """A deletion of keys; also an operation of a transaction."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KEYS_FIELD_NUMBER: builtins.int
-    RETURN_PREVIOUS_FIELD_NUMBER: builtins.int
-    REQUIRED_LOCKS_FIELD_NUMBER: builtins.int
-    @property
-    def keys(self) -> store_client.v1.common_pb2.KeySelector:
-        """The keys to delete."""
-    return_previous: builtins.bool
+    KEYS_FIELD_NUMBER: _builtins.int
+    RETURN_PREVIOUS_FIELD_NUMBER: _builtins.int
+    REQUIRED_LOCKS_FIELD_NUMBER: _builtins.int
+    return_previous: _builtins.bool
     """Returns the deleted entries. If they exceed 4 MiB, the request fails with RESOURCE_EXHAUSTED/RESULT_TOO_LARGE and
     nothing is deleted.
     """
-    @property
-    def required_locks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.LockGuard]:
+    @_builtins.property
+    def keys(self) -> _common_pb2.KeySelector:
+        """The keys to delete."""
+
+    @_builtins.property
+    def required_locks(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.LockGuard]:
         """Locks that must be held when the deletion is applied; see Txn.required_locks."""
+
     def __init__(
         self,
         *,
-        keys: store_client.v1.common_pb2.KeySelector | None = ...,
-        return_previous: builtins.bool = ...,
-        required_locks: collections.abc.Iterable[store_client.v1.common_pb2.LockGuard] | None = ...,
+        keys: _common_pb2.KeySelector | None = ...,
+        return_previous: _builtins.bool = ...,
+        required_locks: _abc.Iterable[_common_pb2.LockGuard] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["keys", b"keys"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["keys", b"keys", "required_locks", b"required_locks", "return_previous", b"return_previous"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "required_locks", b"required_locks", "return_previous", b"return_previous"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Delete = Delete
+Global___Delete: _TypeAlias = Delete  # noqa: Y015
 
-@typing_extensions.final
-class DeleteResult(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteResult(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    DELETED_FIELD_NUMBER: builtins.int
-    PREVIOUS_FIELD_NUMBER: builtins.int
-    deleted: builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    PREVIOUS_FIELD_NUMBER: _builtins.int
+    deleted: _builtins.int
     """How many keys were deleted."""
-    @property
-    def previous(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.KeyValue]:
+    @_builtins.property
+    def previous(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.KeyValue]:
         """The deleted entries in ascending key order, if requested."""
+
     def __init__(
         self,
         *,
-        deleted: builtins.int = ...,
-        previous: collections.abc.Iterable[store_client.v1.common_pb2.KeyValue] | None = ...,
+        deleted: _builtins.int = ...,
+        previous: _abc.Iterable[_common_pb2.KeyValue] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["deleted", b"deleted", "previous", b"previous"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deleted", b"deleted", "previous", b"previous"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteResult = DeleteResult
+Global___DeleteResult: _TypeAlias = DeleteResult  # noqa: Y015
 
-@typing_extensions.final
-class DeleteRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    @property
-    def delete(self) -> global___Delete: ...
+
+    @_builtins.property
+    def delete(self) -> Global___Delete: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        delete: global___Delete | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        delete: Global___Delete | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "delete", b"delete", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "delete", b"delete", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "delete", b"delete", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "delete", b"delete", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___DeleteRequest = DeleteRequest
+Global___DeleteRequest: _TypeAlias = DeleteRequest  # noqa: Y015
 
-@typing_extensions.final
-class DeleteResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESULT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def result(self) -> global___DeleteResult: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESULT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def result(self) -> Global___DeleteResult: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        result: global___DeleteResult | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        result: Global___DeleteResult | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteResponse = DeleteResponse
+Global___DeleteResponse: _TypeAlias = DeleteResponse  # noqa: Y015
 
-@typing_extensions.final
-class Compare(google.protobuf.message.Message):
+@_typing.final
+class Compare(_message.Message):
     """A condition on one key or on every key of a range.
 
     For a key that does not exist, the version, revisions and lease compare as 0, and a value compare is always false,
@@ -812,14 +913,14 @@ class Compare(google.protobuf.message.Message):
     condition is evaluated as for one missing key.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _Operator:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _OperatorEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[Compare._Operator.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _OperatorEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[Compare._Operator.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         OPERATOR_EQUAL: Compare._Operator.ValueType  # 0
         OPERATOR_NOT_EQUAL: Compare._Operator.ValueType  # 1
         OPERATOR_LESS: Compare._Operator.ValueType  # 2
@@ -835,83 +936,92 @@ class Compare(google.protobuf.message.Message):
     OPERATOR_GREATER: Compare.Operator.ValueType  # 4
     OPERATOR_GREATER_OR_EQUAL: Compare.Operator.ValueType  # 5
 
-    KEYS_FIELD_NUMBER: builtins.int
-    OPERATOR_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    CREATE_REVISION_FIELD_NUMBER: builtins.int
-    MOD_REVISION_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    EXISTS_FIELD_NUMBER: builtins.int
-    @property
-    def keys(self) -> store_client.v1.common_pb2.KeySelector:
-        """The keys to compare."""
-    operator: global___Compare.Operator.ValueType
+    KEYS_FIELD_NUMBER: _builtins.int
+    OPERATOR_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    CREATE_REVISION_FIELD_NUMBER: _builtins.int
+    MOD_REVISION_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    EXISTS_FIELD_NUMBER: _builtins.int
+    operator: Global___Compare.Operator.ValueType
     """The comparison, with the key's property on the left and the given target on the right."""
-    value: builtins.bytes
+    value: _builtins.bytes
     """Value, compared as unsigned bytes."""
-    version: builtins.int
+    version: _builtins.int
     """Number of puts since creation; 0 means the key does not exist."""
-    create_revision: builtins.int
+    create_revision: _builtins.int
     """Creation revision; 0 means the key does not exist."""
-    mod_revision: builtins.int
+    mod_revision: _builtins.int
     """Revision of the last put; 0 means the key does not exist."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """Attached lease; 0 means none."""
-    exists: builtins.bool
+    exists: _builtins.bool
     """Whether the key exists. Only EQUAL and NOT_EQUAL are allowed."""
+    @_builtins.property
+    def keys(self) -> _common_pb2.KeySelector:
+        """The keys to compare."""
+
     def __init__(
         self,
         *,
-        keys: store_client.v1.common_pb2.KeySelector | None = ...,
-        operator: global___Compare.Operator.ValueType = ...,
-        value: builtins.bytes = ...,
-        version: builtins.int = ...,
-        create_revision: builtins.int = ...,
-        mod_revision: builtins.int = ...,
-        lease_id: builtins.int = ...,
-        exists: builtins.bool = ...,
+        keys: _common_pb2.KeySelector | None = ...,
+        operator: Global___Compare.Operator.ValueType = ...,
+        value: _builtins.bytes = ...,
+        version: _builtins.int = ...,
+        create_revision: _builtins.int = ...,
+        mod_revision: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
+        exists: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["create_revision", b"create_revision", "exists", b"exists", "keys", b"keys", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "target", b"target", "value", b"value", "version", b"version"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["create_revision", b"create_revision", "exists", b"exists", "keys", b"keys", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "operator", b"operator", "target", b"target", "value", b"value", "version", b"version"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["target", b"target"]) -> typing_extensions.Literal["value", "version", "create_revision", "mod_revision", "lease_id", "exists"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["create_revision", b"create_revision", "exists", b"exists", "keys", b"keys", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "target", b"target", "value", b"value", "version", b"version"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["create_revision", b"create_revision", "exists", b"exists", "keys", b"keys", "lease_id", b"lease_id", "mod_revision", b"mod_revision", "operator", b"operator", "target", b"target", "value", b"value", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_target: _TypeAlias = _typing.Literal["value", "version", "create_revision", "mod_revision", "lease_id", "exists"]  # noqa: Y015
+    _WhichOneofArgType_target: _TypeAlias = _typing.Literal["target", b"target"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_target) -> _WhichOneofReturnType_target | None: ...
 
-global___Compare = Compare
+Global___Compare: _TypeAlias = Compare  # noqa: Y015
 
-@typing_extensions.final
-class TxnOp(google.protobuf.message.Message):
+@_typing.final
+class TxnOp(_message.Message):
     """One operation of a transaction."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PUT_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    RANGE_FIELD_NUMBER: builtins.int
-    TXN_FIELD_NUMBER: builtins.int
-    @property
-    def put(self) -> global___Put: ...
-    @property
-    def delete(self) -> global___Delete: ...
-    @property
-    def range(self) -> global___Range: ...
-    @property
-    def txn(self) -> global___Txn: ...
+    PUT_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    RANGE_FIELD_NUMBER: _builtins.int
+    TXN_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def put(self) -> Global___Put: ...
+    @_builtins.property
+    def delete(self) -> Global___Delete: ...
+    @_builtins.property
+    def range(self) -> Global___Range: ...
+    @_builtins.property
+    def txn(self) -> Global___Txn: ...
     def __init__(
         self,
         *,
-        put: global___Put | None = ...,
-        delete: global___Delete | None = ...,
-        range: global___Range | None = ...,
-        txn: global___Txn | None = ...,
+        put: Global___Put | None = ...,
+        delete: Global___Delete | None = ...,
+        range: Global___Range | None = ...,
+        txn: Global___Txn | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["delete", b"delete", "op", b"op", "put", b"put", "range", b"range", "txn", b"txn"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["delete", b"delete", "op", b"op", "put", b"put", "range", b"range", "txn", b"txn"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["op", b"op"]) -> typing_extensions.Literal["put", "delete", "range", "txn"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["delete", b"delete", "op", b"op", "put", b"put", "range", b"range", "txn", b"txn"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["delete", b"delete", "op", b"op", "put", b"put", "range", b"range", "txn", b"txn"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_op: _TypeAlias = _typing.Literal["put", "delete", "range", "txn"]  # noqa: Y015
+    _WhichOneofArgType_op: _TypeAlias = _typing.Literal["op", b"op"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_op) -> _WhichOneofReturnType_op | None: ...
 
-global___TxnOp = TxnOp
+Global___TxnOp: _TypeAlias = TxnOp  # noqa: Y015
 
-@typing_extensions.final
-class Txn(google.protobuf.message.Message):
+@_typing.final
+class Txn(_message.Message):
     """If all compares are true, the operations of `then` are applied in order; otherwise those of `otherwise`. Each
     operation sees the effects of earlier ones.
 
@@ -920,191 +1030,222 @@ class Txn(google.protobuf.message.Message):
     nested transactions along any path, has at most 128 elements. Transactions nest at most 4 deep.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    COMPARES_FIELD_NUMBER: builtins.int
-    THEN_FIELD_NUMBER: builtins.int
-    OTHERWISE_FIELD_NUMBER: builtins.int
-    REQUIRED_LOCKS_FIELD_NUMBER: builtins.int
-    @property
-    def compares(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Compare]: ...
-    @property
-    def then(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TxnOp]: ...
-    @property
-    def otherwise(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TxnOp]: ...
-    @property
-    def required_locks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.LockGuard]:
+    COMPARES_FIELD_NUMBER: _builtins.int
+    THEN_FIELD_NUMBER: _builtins.int
+    OTHERWISE_FIELD_NUMBER: _builtins.int
+    REQUIRED_LOCKS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def compares(self) -> _containers.RepeatedCompositeFieldContainer[Global___Compare]: ...
+    @_builtins.property
+    def then(self) -> _containers.RepeatedCompositeFieldContainer[Global___TxnOp]: ...
+    @_builtins.property
+    def otherwise(self) -> _containers.RepeatedCompositeFieldContainer[Global___TxnOp]: ...
+    @_builtins.property
+    def required_locks(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.LockGuard]:
         """Locks of the same namespace that must be held when the transaction is applied, at most 16. If one is not held, the
         whole request fails with FAILED_PRECONDITION/LOCK_NOT_HELD and nothing is changed. The locks of a nested
         transaction are checked only if it is executed.
         """
+
     def __init__(
         self,
         *,
-        compares: collections.abc.Iterable[global___Compare] | None = ...,
-        then: collections.abc.Iterable[global___TxnOp] | None = ...,
-        otherwise: collections.abc.Iterable[global___TxnOp] | None = ...,
-        required_locks: collections.abc.Iterable[store_client.v1.common_pb2.LockGuard] | None = ...,
+        compares: _abc.Iterable[Global___Compare] | None = ...,
+        then: _abc.Iterable[Global___TxnOp] | None = ...,
+        otherwise: _abc.Iterable[Global___TxnOp] | None = ...,
+        required_locks: _abc.Iterable[_common_pb2.LockGuard] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["compares", b"compares", "otherwise", b"otherwise", "required_locks", b"required_locks", "then", b"then"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["compares", b"compares", "otherwise", b"otherwise", "required_locks", b"required_locks", "then", b"then"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___Txn = Txn
+Global___Txn: _TypeAlias = Txn  # noqa: Y015
 
-@typing_extensions.final
-class TxnOpResult(google.protobuf.message.Message):
+@_typing.final
+class TxnOpResult(_message.Message):
     """The result of one operation. It has the same kind and list position as the operation."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PUT_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    RANGE_FIELD_NUMBER: builtins.int
-    TXN_FIELD_NUMBER: builtins.int
-    @property
-    def put(self) -> global___PutResult: ...
-    @property
-    def delete(self) -> global___DeleteResult: ...
-    @property
-    def range(self) -> global___RangeResult: ...
-    @property
-    def txn(self) -> global___TxnResult: ...
+    PUT_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    RANGE_FIELD_NUMBER: _builtins.int
+    TXN_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def put(self) -> Global___PutResult: ...
+    @_builtins.property
+    def delete(self) -> Global___DeleteResult: ...
+    @_builtins.property
+    def range(self) -> Global___RangeResult: ...
+    @_builtins.property
+    def txn(self) -> Global___TxnResult: ...
     def __init__(
         self,
         *,
-        put: global___PutResult | None = ...,
-        delete: global___DeleteResult | None = ...,
-        range: global___RangeResult | None = ...,
-        txn: global___TxnResult | None = ...,
+        put: Global___PutResult | None = ...,
+        delete: Global___DeleteResult | None = ...,
+        range: Global___RangeResult | None = ...,
+        txn: Global___TxnResult | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["delete", b"delete", "put", b"put", "range", b"range", "result", b"result", "txn", b"txn"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["delete", b"delete", "put", b"put", "range", b"range", "result", b"result", "txn", b"txn"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["result", b"result"]) -> typing_extensions.Literal["put", "delete", "range", "txn"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["delete", b"delete", "put", b"put", "range", b"range", "result", b"result", "txn", b"txn"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["delete", b"delete", "put", b"put", "range", b"range", "result", b"result", "txn", b"txn"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_result: _TypeAlias = _typing.Literal["put", "delete", "range", "txn"]  # noqa: Y015
+    _WhichOneofArgType_result: _TypeAlias = _typing.Literal["result", b"result"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_result) -> _WhichOneofReturnType_result | None: ...
 
-global___TxnOpResult = TxnOpResult
+Global___TxnOpResult: _TypeAlias = TxnOpResult  # noqa: Y015
 
-@typing_extensions.final
-class TxnResult(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TxnResult(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SUCCEEDED_FIELD_NUMBER: builtins.int
-    RESULTS_FIELD_NUMBER: builtins.int
-    succeeded: builtins.bool
+    SUCCEEDED_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    succeeded: _builtins.bool
     """Whether all compares were true, so that `then` was applied."""
-    @property
-    def results(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TxnOpResult]:
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___TxnOpResult]:
         """Results of the operations of the branch that was applied."""
+
     def __init__(
         self,
         *,
-        succeeded: builtins.bool = ...,
-        results: collections.abc.Iterable[global___TxnOpResult] | None = ...,
+        succeeded: _builtins.bool = ...,
+        results: _abc.Iterable[Global___TxnOpResult] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["results", b"results", "succeeded", b"succeeded"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["results", b"results", "succeeded", b"succeeded"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TxnResult = TxnResult
+Global___TxnResult: _TypeAlias = TxnResult  # noqa: Y015
 
-@typing_extensions.final
-class TxnRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TxnRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    TXN_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    TXN_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default". A transaction stays inside one namespace."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe. Ignored for a read-only transaction."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
+
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
         """Consistency of a read-only transaction. A transaction that writes is always linearizable."""
-    @property
-    def txn(self) -> global___Txn: ...
+
+    @_builtins.property
+    def txn(self) -> Global___Txn: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        txn: global___Txn | None = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        txn: Global___Txn | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation", "read", b"read", "txn", b"txn"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "read", b"read", "txn", b"txn"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation", "read", b"read", "txn", b"txn"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "read", b"read", "txn", b"txn"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___TxnRequest = TxnRequest
+Global___TxnRequest: _TypeAlias = TxnRequest  # noqa: Y015
 
-@typing_extensions.final
-class TxnResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TxnResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESULT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def result(self) -> global___TxnResult: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESULT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def result(self) -> Global___TxnResult: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        result: global___TxnResult | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        result: Global___TxnResult | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "result", b"result"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "result", b"result"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TxnResponse = TxnResponse
+Global___TxnResponse: _TypeAlias = TxnResponse  # noqa: Y015
 
-@typing_extensions.final
-class CompactRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CompactRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    WAIT_PHYSICAL_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    WAIT_PHYSICAL_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """The namespace to compact; empty means "default". Namespaces of one Raft group share their history and are compacted
     together.
     """
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    revision: builtins.int
+    revision: _builtins.int
     """Versions that were overwritten or deleted at or before this revision are discarded. The state at this revision
     itself stays readable. Fails with OUT_OF_RANGE/COMPACTED if the history is already compacted beyond it, and with
     OUT_OF_RANGE/FUTURE_REVISION if it is above the current revision.
     """
-    wait_physical: builtins.bool
+    wait_physical: _builtins.bool
     """Responds only after this member has also removed the compacted versions from the live data in its files."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        revision: builtins.int = ...,
-        wait_physical: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        revision: _builtins.int = ...,
+        wait_physical: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "revision", b"revision", "wait_physical", b"wait_physical"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "namespace", b"namespace", "operation", b"operation", "revision", b"revision", "wait_physical", b"wait_physical"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___CompactRequest = CompactRequest
+Global___CompactRequest: _TypeAlias = CompactRequest  # noqa: Y015
 
-@typing_extensions.final
-class CompactResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CompactResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CompactResponse = CompactResponse
+Global___CompactResponse: _TypeAlias = CompactResponse  # noqa: Y015

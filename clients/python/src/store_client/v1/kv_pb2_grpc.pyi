@@ -4,144 +4,174 @@ isort:skip_file
 The key-value service: an MVCC store of ordered byte keys with a global revision. Keys can be read at any revision
 that has not been compacted, and are written by transactions.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.kv_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import kv_pb2 as _kv_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class KVStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.GetRequest,
-        store_client.v1.kv_pb2.GetResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> KVAsyncStub: ...
+    Get: _grpc.UnaryUnaryMultiCallable[_kv_pb2.GetRequest, _kv_pb2.GetResponse]
     """Reads one key."""
-    Range: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.RangeRequest,
-        store_client.v1.kv_pb2.RangeResponse,
-    ]
+    Range: _grpc.UnaryUnaryMultiCallable[_kv_pb2.RangeRequest, _kv_pb2.RangeResponse]
     """Reads a range of keys, one page at a time."""
-    StreamRange: grpc.UnaryStreamMultiCallable[
-        store_client.v1.kv_pb2.RangeRequest,
-        store_client.v1.kv_pb2.RangeChunk,
-    ]
+    StreamRange: _grpc.UnaryStreamMultiCallable[_kv_pb2.RangeRequest, _kv_pb2.RangeChunk]
     """Reads a range of any size at one revision, as a stream of chunks in ascending key order. The stream pins its data
     against compaction for at most five minutes. It then fails with ABORTED, and the client resumes after the last key
     at header.revision.
     """
-    List: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.KeyListRequest,
-        store_client.v1.kv_pb2.KeyListResponse,
-    ]
+    List: _grpc.UnaryUnaryMultiCallable[_kv_pb2.KeyListRequest, _kv_pb2.KeyListResponse]
     """Lists keys without their values, one page at a time. With a delimiter, it lists one level of a hierarchy, as S3
     does. Unlike Range, it omits the keys that the caller may not read, and does not fail because of them.
     """
-    Search: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.KeySearchRequest,
-        store_client.v1.kv_pb2.KeySearchResponse,
-    ]
+    Search: _grpc.UnaryUnaryMultiCallable[_kv_pb2.KeySearchRequest, _kv_pb2.KeySearchResponse]
     """Finds the keys whose names contain a string, among those that the caller may read."""
-    History: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.KeyHistoryRequest,
-        store_client.v1.kv_pb2.KeyHistoryResponse,
-    ]
+    History: _grpc.UnaryUnaryMultiCallable[_kv_pb2.KeyHistoryRequest, _kv_pb2.KeyHistoryResponse]
     """Returns the puts and deletions of one key that have not been compacted, newest first."""
-    Put: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.PutRequest,
-        store_client.v1.kv_pb2.PutResponse,
-    ]
+    Put: _grpc.UnaryUnaryMultiCallable[_kv_pb2.PutRequest, _kv_pb2.PutResponse]
     """Puts one key."""
-    Delete: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.DeleteRequest,
-        store_client.v1.kv_pb2.DeleteResponse,
-    ]
+    Delete: _grpc.UnaryUnaryMultiCallable[_kv_pb2.DeleteRequest, _kv_pb2.DeleteResponse]
     """Deletes keys. If no key matches, the request succeeds and the revision does not change."""
-    Txn: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.TxnRequest,
-        store_client.v1.kv_pb2.TxnResponse,
-    ]
+    Txn: _grpc.UnaryUnaryMultiCallable[_kv_pb2.TxnRequest, _kv_pb2.TxnResponse]
     """Evaluates compares and applies one of two lists of operations atomically, at one revision."""
-    Compact: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.kv_pb2.CompactRequest,
-        store_client.v1.kv_pb2.CompactResponse,
-    ]
+    Compact: _grpc.UnaryUnaryMultiCallable[_kv_pb2.CompactRequest, _kv_pb2.CompactResponse]
     """Compacts the history up to a revision. Older versions of keys can then no longer be read or watched."""
 
-class KVServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class KVAsyncStub(KVStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Get: _aio.UnaryUnaryMultiCallable[_kv_pb2.GetRequest, _kv_pb2.GetResponse]  # type: ignore[assignment]
+    """Reads one key."""
+    Range: _aio.UnaryUnaryMultiCallable[_kv_pb2.RangeRequest, _kv_pb2.RangeResponse]  # type: ignore[assignment]
+    """Reads a range of keys, one page at a time."""
+    StreamRange: _aio.UnaryStreamMultiCallable[_kv_pb2.RangeRequest, _kv_pb2.RangeChunk]  # type: ignore[assignment]
+    """Reads a range of any size at one revision, as a stream of chunks in ascending key order. The stream pins its data
+    against compaction for at most five minutes. It then fails with ABORTED, and the client resumes after the last key
+    at header.revision.
+    """
+    List: _aio.UnaryUnaryMultiCallable[_kv_pb2.KeyListRequest, _kv_pb2.KeyListResponse]  # type: ignore[assignment]
+    """Lists keys without their values, one page at a time. With a delimiter, it lists one level of a hierarchy, as S3
+    does. Unlike Range, it omits the keys that the caller may not read, and does not fail because of them.
+    """
+    Search: _aio.UnaryUnaryMultiCallable[_kv_pb2.KeySearchRequest, _kv_pb2.KeySearchResponse]  # type: ignore[assignment]
+    """Finds the keys whose names contain a string, among those that the caller may read."""
+    History: _aio.UnaryUnaryMultiCallable[_kv_pb2.KeyHistoryRequest, _kv_pb2.KeyHistoryResponse]  # type: ignore[assignment]
+    """Returns the puts and deletions of one key that have not been compacted, newest first."""
+    Put: _aio.UnaryUnaryMultiCallable[_kv_pb2.PutRequest, _kv_pb2.PutResponse]  # type: ignore[assignment]
+    """Puts one key."""
+    Delete: _aio.UnaryUnaryMultiCallable[_kv_pb2.DeleteRequest, _kv_pb2.DeleteResponse]  # type: ignore[assignment]
+    """Deletes keys. If no key matches, the request succeeds and the revision does not change."""
+    Txn: _aio.UnaryUnaryMultiCallable[_kv_pb2.TxnRequest, _kv_pb2.TxnResponse]  # type: ignore[assignment]
+    """Evaluates compares and applies one of two lists of operations atomically, at one revision."""
+    Compact: _aio.UnaryUnaryMultiCallable[_kv_pb2.CompactRequest, _kv_pb2.CompactResponse]  # type: ignore[assignment]
+    """Compacts the history up to a revision. Older versions of keys can then no longer be read or watched."""
+
+class KVServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.kv_pb2.GetRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.GetResponse:
+        request: _kv_pb2.GetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.GetResponse, _abc.Awaitable[_kv_pb2.GetResponse]]:
         """Reads one key."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Range(
         self,
-        request: store_client.v1.kv_pb2.RangeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.RangeResponse:
+        request: _kv_pb2.RangeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.RangeResponse, _abc.Awaitable[_kv_pb2.RangeResponse]]:
         """Reads a range of keys, one page at a time."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def StreamRange(
         self,
-        request: store_client.v1.kv_pb2.RangeRequest,
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.kv_pb2.RangeChunk]:
+        request: _kv_pb2.RangeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_kv_pb2.RangeChunk], _abc.AsyncIterator[_kv_pb2.RangeChunk]]:
         """Reads a range of any size at one revision, as a stream of chunks in ascending key order. The stream pins its data
         against compaction for at most five minutes. It then fails with ABORTED, and the client resumes after the last key
         at header.revision.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def List(
         self,
-        request: store_client.v1.kv_pb2.KeyListRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.KeyListResponse:
+        request: _kv_pb2.KeyListRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.KeyListResponse, _abc.Awaitable[_kv_pb2.KeyListResponse]]:
         """Lists keys without their values, one page at a time. With a delimiter, it lists one level of a hierarchy, as S3
         does. Unlike Range, it omits the keys that the caller may not read, and does not fail because of them.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Search(
         self,
-        request: store_client.v1.kv_pb2.KeySearchRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.KeySearchResponse:
+        request: _kv_pb2.KeySearchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.KeySearchResponse, _abc.Awaitable[_kv_pb2.KeySearchResponse]]:
         """Finds the keys whose names contain a string, among those that the caller may read."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def History(
         self,
-        request: store_client.v1.kv_pb2.KeyHistoryRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.KeyHistoryResponse:
+        request: _kv_pb2.KeyHistoryRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.KeyHistoryResponse, _abc.Awaitable[_kv_pb2.KeyHistoryResponse]]:
         """Returns the puts and deletions of one key that have not been compacted, newest first."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Put(
         self,
-        request: store_client.v1.kv_pb2.PutRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.PutResponse:
+        request: _kv_pb2.PutRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.PutResponse, _abc.Awaitable[_kv_pb2.PutResponse]]:
         """Puts one key."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Delete(
         self,
-        request: store_client.v1.kv_pb2.DeleteRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.DeleteResponse:
+        request: _kv_pb2.DeleteRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.DeleteResponse, _abc.Awaitable[_kv_pb2.DeleteResponse]]:
         """Deletes keys. If no key matches, the request succeeds and the revision does not change."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Txn(
         self,
-        request: store_client.v1.kv_pb2.TxnRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.TxnResponse:
+        request: _kv_pb2.TxnRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.TxnResponse, _abc.Awaitable[_kv_pb2.TxnResponse]]:
         """Evaluates compares and applies one of two lists of operations atomically, at one revision."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Compact(
         self,
-        request: store_client.v1.kv_pb2.CompactRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.kv_pb2.CompactResponse:
+        request: _kv_pb2.CompactRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_kv_pb2.CompactResponse, _abc.Awaitable[_kv_pb2.CompactResponse]]:
         """Compacts the history up to a revision. Older versions of keys can then no longer be read or watched."""
 
-def add_KVServicer_to_server(servicer: KVServicer, server: grpc.Server) -> None: ...
+def add_KVServicer_to_server(servicer: KVServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -11,331 +11,382 @@ With access control enforced, a lease belongs to the caller that granted it. Cal
 PERMISSION_DENIED. A keepalive that names such a lease renews the caller's other leases, and reports that lease as
 `denied`.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
+import typing as _typing
 
-if sys.version_info >= (3, 8):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class LeaseGrantRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseGrantRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace whose keys may be attached; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    ttl_ms: builtins.int
+    ttl_ms: _builtins.int
     """Time to live, 1,000 ms to 31,536,000,000 ms (one year)."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """Requested id, greater than 0; 0 lets the server choose. ALREADY_EXISTS/LEASE_EXISTS if taken."""
-    def __init__(
-        self,
-        *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        ttl_ms: builtins.int = ...,
-        lease_id: builtins.int = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation", "ttl_ms", b"ttl_ms"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
-
-global___LeaseGrantRequest = LeaseGrantRequest
-
-@typing_extensions.final
-class LeaseGrantResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    HEADER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    lease_id: builtins.int
-    ttl_ms: builtins.int
-    """Granted time to live."""
-    def __init__(
-        self,
-        *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        lease_id: builtins.int = ...,
-        ttl_ms: builtins.int = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "lease_id", b"lease_id", "ttl_ms", b"ttl_ms"]) -> None: ...
-
-global___LeaseGrantResponse = LeaseGrantResponse
-
-@typing_extensions.final
-class LeaseRevokeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    """Namespace of the lease; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    lease_id: builtins.int
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        ttl_ms: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+
+Global___LeaseGrantRequest: _TypeAlias = LeaseGrantRequest  # noqa: Y015
+
+@_typing.final
+class LeaseGrantResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    lease_id: _builtins.int
+    ttl_ms: _builtins.int
+    """Granted time to live."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        lease_id: _builtins.int = ...,
+        ttl_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "lease_id", b"lease_id", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LeaseGrantResponse: _TypeAlias = LeaseGrantResponse  # noqa: Y015
+
+@_typing.final
+class LeaseRevokeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace of the lease; empty means "default"."""
+    lease_id: _builtins.int
     """NOT_FOUND/LEASE_NOT_FOUND if there is no such lease in the namespace."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        lease_id: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        lease_id: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___LeaseRevokeRequest = LeaseRevokeRequest
+Global___LeaseRevokeRequest: _TypeAlias = LeaseRevokeRequest  # noqa: Y015
 
-@typing_extensions.final
-class LeaseRevokeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseRevokeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    deleted: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    deleted: _builtins.int
     """Number of attached keys that were deleted."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        deleted: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        deleted: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["deleted", b"deleted", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deleted", b"deleted", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseRevokeResponse = LeaseRevokeResponse
+Global___LeaseRevokeResponse: _TypeAlias = LeaseRevokeResponse  # noqa: Y015
 
-@typing_extensions.final
-class LeaseKeepAliveRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseKeepAliveRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    LEASE_IDS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    LEASE_IDS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace of the leases; empty means "default"."""
-    @property
-    def lease_ids(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.int]:
+    @_builtins.property
+    def lease_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """1 to 10,000 leases."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        lease_ids: collections.abc.Iterable[builtins.int] | None = ...,
+        namespace: _builtins.str = ...,
+        lease_ids: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["lease_ids", b"lease_ids", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_ids", b"lease_ids", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseKeepAliveRequest = LeaseKeepAliveRequest
+Global___LeaseKeepAliveRequest: _TypeAlias = LeaseKeepAliveRequest  # noqa: Y015
 
-@typing_extensions.final
-class LeaseKeepAliveResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseKeepAliveResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESULTS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def results(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___LeaseKeepAliveResult]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___LeaseKeepAliveResult]:
         """One result per lease, in request order."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        results: collections.abc.Iterable[global___LeaseKeepAliveResult] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        results: _abc.Iterable[Global___LeaseKeepAliveResult] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "results", b"results"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "results", b"results"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseKeepAliveResponse = LeaseKeepAliveResponse
+Global___LeaseKeepAliveResponse: _TypeAlias = LeaseKeepAliveResponse  # noqa: Y015
 
-@typing_extensions.final
-class LeaseKeepAliveResult(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseKeepAliveResult(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    DENIED_FIELD_NUMBER: builtins.int
-    lease_id: builtins.int
-    ttl_ms: builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    DENIED_FIELD_NUMBER: _builtins.int
+    lease_id: _builtins.int
+    ttl_ms: _builtins.int
     """Remaining time to live; 0 if the lease does not exist, has expired, or was denied."""
-    denied: builtins.bool
+    denied: _builtins.bool
     """True if the caller may not renew this lease. If all leases of a request are denied, the stream fails with
     PERMISSION_DENIED instead.
     """
     def __init__(
         self,
         *,
-        lease_id: builtins.int = ...,
-        ttl_ms: builtins.int = ...,
-        denied: builtins.bool = ...,
+        lease_id: _builtins.int = ...,
+        ttl_ms: _builtins.int = ...,
+        denied: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["denied", b"denied", "lease_id", b"lease_id", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["denied", b"denied", "lease_id", b"lease_id", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseKeepAliveResult = LeaseKeepAliveResult
+Global___LeaseKeepAliveResult: _TypeAlias = LeaseKeepAliveResult  # noqa: Y015
 
-@typing_extensions.final
-class LeaseTimeToLiveRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseTimeToLiveRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace of the lease; empty means "default"."""
-    lease_id: builtins.int
-    keys: builtins.bool
+    lease_id: _builtins.int
+    keys: _builtins.bool
     """Also return the attached keys."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        keys: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        keys: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["keys", b"keys", "lease_id", b"lease_id", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "lease_id", b"lease_id", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseTimeToLiveRequest = LeaseTimeToLiveRequest
+Global___LeaseTimeToLiveRequest: _TypeAlias = LeaseTimeToLiveRequest  # noqa: Y015
 
-@typing_extensions.final
-class LeaseTimeToLiveResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseTimeToLiveResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    GRANTED_TTL_MS_FIELD_NUMBER: builtins.int
-    REMAINING_MS_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    GRANTED_AT_MS_FIELD_NUMBER: builtins.int
-    MAY_REVOKE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    lease_id: builtins.int
-    granted_ttl_ms: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    GRANTED_TTL_MS_FIELD_NUMBER: _builtins.int
+    REMAINING_MS_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    GRANTED_AT_MS_FIELD_NUMBER: _builtins.int
+    MAY_REVOKE_FIELD_NUMBER: _builtins.int
+    lease_id: _builtins.int
+    granted_ttl_ms: _builtins.int
     """Time to live that was granted."""
-    remaining_ms: builtins.int
+    remaining_ms: _builtins.int
     """Remaining time according to the leader; 0 if the lease is about to be revoked."""
-    @property
-    def keys(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.bytes]:
-        """Attached keys in ascending order, if requested."""
-    granted_at_ms: builtins.int
+    granted_at_ms: _builtins.int
     """When the lease was granted, by the leader's clock, in ms since 1970."""
-    may_revoke: builtins.bool
+    may_revoke: _builtins.bool
     """Whether the caller may revoke the lease with all that is attached to it. Set only if `keys` was requested."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """Attached keys in ascending order, if requested."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        lease_id: builtins.int = ...,
-        granted_ttl_ms: builtins.int = ...,
-        remaining_ms: builtins.int = ...,
-        keys: collections.abc.Iterable[builtins.bytes] | None = ...,
-        granted_at_ms: builtins.int = ...,
-        may_revoke: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        lease_id: _builtins.int = ...,
+        granted_ttl_ms: _builtins.int = ...,
+        remaining_ms: _builtins.int = ...,
+        keys: _abc.Iterable[_builtins.bytes] | None = ...,
+        granted_at_ms: _builtins.int = ...,
+        may_revoke: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["granted_at_ms", b"granted_at_ms", "granted_ttl_ms", b"granted_ttl_ms", "header", b"header", "keys", b"keys", "lease_id", b"lease_id", "may_revoke", b"may_revoke", "remaining_ms", b"remaining_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["granted_at_ms", b"granted_at_ms", "granted_ttl_ms", b"granted_ttl_ms", "header", b"header", "keys", b"keys", "lease_id", b"lease_id", "may_revoke", b"may_revoke", "remaining_ms", b"remaining_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseTimeToLiveResponse = LeaseTimeToLiveResponse
+Global___LeaseTimeToLiveResponse: _TypeAlias = LeaseTimeToLiveResponse  # noqa: Y015
 
-@typing_extensions.final
-class LeaseListRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseListRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    AFTER_LEASE_ID_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    AFTER_LEASE_ID_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace of the leases; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    after_lease_id: builtins.int
+    after_lease_id: _builtins.int
     """Only ids greater than this one; 0 starts at the first."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of leases, 0 to 10,000; 0 means 10,000."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        after_lease_id: builtins.int = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        after_lease_id: _builtins.int = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after_lease_id", b"after_lease_id", "limit", b"limit", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_lease_id", b"after_lease_id", "limit", b"limit", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseListRequest = LeaseListRequest
+Global___LeaseListRequest: _TypeAlias = LeaseListRequest  # noqa: Y015
 
-@typing_extensions.final
-class LeaseListResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseListResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    LEASES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def leases(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___LeaseInfo]:
-        """Sorted by id."""
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    LEASES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if more leases follow."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def leases(self) -> _containers.RepeatedCompositeFieldContainer[Global___LeaseInfo]:
+        """Sorted by id."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        leases: collections.abc.Iterable[global___LeaseInfo] | None = ...,
-        more: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        leases: _abc.Iterable[Global___LeaseInfo] | None = ...,
+        more: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "leases", b"leases", "more", b"more"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "leases", b"leases", "more", b"more"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseListResponse = LeaseListResponse
+Global___LeaseListResponse: _TypeAlias = LeaseListResponse  # noqa: Y015
 
-@typing_extensions.final
-class LeaseInfo(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaseInfo(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    GRANTED_TTL_MS_FIELD_NUMBER: builtins.int
-    ATTACHED_KEYS_FIELD_NUMBER: builtins.int
-    lease_id: builtins.int
-    granted_ttl_ms: builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    GRANTED_TTL_MS_FIELD_NUMBER: _builtins.int
+    ATTACHED_KEYS_FIELD_NUMBER: _builtins.int
+    lease_id: _builtins.int
+    granted_ttl_ms: _builtins.int
     """Time to live that was granted."""
-    attached_keys: builtins.int
+    attached_keys: _builtins.int
     """How many keys are attached."""
     def __init__(
         self,
         *,
-        lease_id: builtins.int = ...,
-        granted_ttl_ms: builtins.int = ...,
-        attached_keys: builtins.int = ...,
+        lease_id: _builtins.int = ...,
+        granted_ttl_ms: _builtins.int = ...,
+        attached_keys: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["attached_keys", b"attached_keys", "granted_ttl_ms", b"granted_ttl_ms", "lease_id", b"lease_id"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attached_keys", b"attached_keys", "granted_ttl_ms", b"granted_ttl_ms", "lease_id", b"lease_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaseInfo = LeaseInfo
+Global___LeaseInfo: _TypeAlias = LeaseInfo  # noqa: Y015

@@ -11,74 +11,99 @@ With access control enforced, a lease belongs to the caller that granted it. Cal
 PERMISSION_DENIED. A keepalive that names such a lease renews the caller's other leases, and reports that lease as
 `denied`.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.lease_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import lease_pb2 as _lease_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class LeaseStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Grant: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lease_pb2.LeaseGrantRequest,
-        store_client.v1.lease_pb2.LeaseGrantResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> LeaseAsyncStub: ...
+    Grant: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseGrantRequest, _lease_pb2.LeaseGrantResponse]
     """Creates a lease."""
-    Revoke: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lease_pb2.LeaseRevokeRequest,
-        store_client.v1.lease_pb2.LeaseRevokeResponse,
-    ]
+    Revoke: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseRevokeRequest, _lease_pb2.LeaseRevokeResponse]
     """Revokes a lease and deletes its keys, all at one revision."""
-    KeepAlive: grpc.StreamStreamMultiCallable[
-        store_client.v1.lease_pb2.LeaseKeepAliveRequest,
-        store_client.v1.lease_pb2.LeaseKeepAliveResponse,
-    ]
+    KeepAlive: _grpc.StreamStreamMultiCallable[_lease_pb2.LeaseKeepAliveRequest, _lease_pb2.LeaseKeepAliveResponse]
     """Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership."""
-    TimeToLive: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lease_pb2.LeaseTimeToLiveRequest,
-        store_client.v1.lease_pb2.LeaseTimeToLiveResponse,
-    ]
+    TimeToLive: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseTimeToLiveRequest, _lease_pb2.LeaseTimeToLiveResponse]
     """Returns the remaining time to live of a lease."""
-    List: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lease_pb2.LeaseListRequest,
-        store_client.v1.lease_pb2.LeaseListResponse,
-    ]
+    List: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseListRequest, _lease_pb2.LeaseListResponse]
     """Lists the leases of a namespace, sorted by id."""
 
-class LeaseServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class LeaseAsyncStub(LeaseStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Grant: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseGrantRequest, _lease_pb2.LeaseGrantResponse]  # type: ignore[assignment]
+    """Creates a lease."""
+    Revoke: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseRevokeRequest, _lease_pb2.LeaseRevokeResponse]  # type: ignore[assignment]
+    """Revokes a lease and deletes its keys, all at one revision."""
+    KeepAlive: _aio.StreamStreamMultiCallable[_lease_pb2.LeaseKeepAliveRequest, _lease_pb2.LeaseKeepAliveResponse]  # type: ignore[assignment]
+    """Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership."""
+    TimeToLive: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseTimeToLiveRequest, _lease_pb2.LeaseTimeToLiveResponse]  # type: ignore[assignment]
+    """Returns the remaining time to live of a lease."""
+    List: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseListRequest, _lease_pb2.LeaseListResponse]  # type: ignore[assignment]
+    """Lists the leases of a namespace, sorted by id."""
+
+class LeaseServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Grant(
         self,
-        request: store_client.v1.lease_pb2.LeaseGrantRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lease_pb2.LeaseGrantResponse:
+        request: _lease_pb2.LeaseGrantRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lease_pb2.LeaseGrantResponse, _abc.Awaitable[_lease_pb2.LeaseGrantResponse]]:
         """Creates a lease."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Revoke(
         self,
-        request: store_client.v1.lease_pb2.LeaseRevokeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lease_pb2.LeaseRevokeResponse:
+        request: _lease_pb2.LeaseRevokeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lease_pb2.LeaseRevokeResponse, _abc.Awaitable[_lease_pb2.LeaseRevokeResponse]]:
         """Revokes a lease and deletes its keys, all at one revision."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def KeepAlive(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.lease_pb2.LeaseKeepAliveRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.lease_pb2.LeaseKeepAliveResponse]:
+        request_iterator: _MaybeAsyncIterator[_lease_pb2.LeaseKeepAliveRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_lease_pb2.LeaseKeepAliveResponse], _abc.AsyncIterator[_lease_pb2.LeaseKeepAliveResponse]]:
         """Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def TimeToLive(
         self,
-        request: store_client.v1.lease_pb2.LeaseTimeToLiveRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lease_pb2.LeaseTimeToLiveResponse:
+        request: _lease_pb2.LeaseTimeToLiveRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lease_pb2.LeaseTimeToLiveResponse, _abc.Awaitable[_lease_pb2.LeaseTimeToLiveResponse]]:
         """Returns the remaining time to live of a lease."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def List(
         self,
-        request: store_client.v1.lease_pb2.LeaseListRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lease_pb2.LeaseListResponse:
+        request: _lease_pb2.LeaseListRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lease_pb2.LeaseListResponse, _abc.Awaitable[_lease_pb2.LeaseListResponse]]:
         """Lists the leases of a namespace, sorted by id."""
 
-def add_LeaseServicer_to_server(servicer: LeaseServicer, server: grpc.Server) -> None: ...
+def add_LeaseServicer_to_server(servicer: LeaseServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

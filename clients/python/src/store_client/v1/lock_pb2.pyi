@@ -16,29 +16,30 @@ A holder can lose the lock without noticing, for example if its process is pause
 protected resource must therefore check the fencing token. Writes to Store do so with required_locks of Put, Delete
 and Txn. Other resources should reject a token lower than the greatest one that they have seen, or call Verify.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _LockMode:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _LockModeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_LockMode.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _LockModeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_LockMode.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     LOCK_MODE_EXCLUSIVE: _LockMode.ValueType  # 0
     """An exclusive (write) lock."""
     LOCK_MODE_SHARED: _LockMode.ValueType  # 1
@@ -55,869 +56,994 @@ LOCK_MODE_SHARED: LockMode.ValueType  # 1
 """A shared (read) lock."""
 LOCK_MODE_PERMIT: LockMode.ValueType  # 2
 """One permit of a semaphore."""
-global___LockMode = LockMode
+Global___LockMode: _TypeAlias = LockMode  # noqa: Y015
 
-@typing_extensions.final
-class LockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OWNER_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    PERMITS_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    WAIT_MS_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    PERMITS_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    WAIT_MS_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key. A retry with the same lease and owner is safe without it."""
-    name: builtins.str
+    name: _builtins.str
     """Name of the lock."""
-    owner: builtins.str
+    owner: _builtins.str
     """The owner name that other clients see. An owner has at most one entry per lease."""
-    mode: global___LockMode.ValueType
+    mode: Global___LockMode.ValueType
     """The lock mode."""
-    permits: builtins.int
+    permits: _builtins.int
     """With LOCK_MODE_PERMIT: the semaphore's number of permits, 1 to 10,000. All callers must pass the same number while
     the semaphore is in use. Must be 0 with the other modes.
     """
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """The lease that the entry is attached to, which the caller keeps alive. Exactly one of lease_id and ttl_ms must be
     set.
     """
-    ttl_ms: builtins.int
+    ttl_ms: _builtins.int
     """Grants a new lease with this TTL for the entry, 1,000 ms to one year. The response has its id, and the caller must
     keep it alive from then on. Unlock revokes it.
     """
-    wait_ms: builtins.int
+    wait_ms: _builtins.int
     """Maximum wait, 0 to 86,400,000 ms (one day). 0 is a try-lock, which leaves no entry behind if it fails."""
-    value: builtins.bytes
+    value: _builtins.bytes
     """A value that the holder publishes, such as a leader's address; 0 to 4096 bytes."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key. A retry with the same lease and owner is safe without it."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
-        owner: builtins.str = ...,
-        mode: global___LockMode.ValueType = ...,
-        permits: builtins.int = ...,
-        lease_id: builtins.int = ...,
-        ttl_ms: builtins.int = ...,
-        wait_ms: builtins.int = ...,
-        value: builtins.bytes = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
+        owner: _builtins.str = ...,
+        mode: Global___LockMode.ValueType = ...,
+        permits: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
+        ttl_ms: _builtins.int = ...,
+        wait_ms: _builtins.int = ...,
+        value: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "lease_id", b"lease_id", "mode", b"mode", "name", b"name", "namespace", b"namespace", "operation", b"operation", "owner", b"owner", "permits", b"permits", "ttl_ms", b"ttl_ms", "value", b"value", "wait_ms", b"wait_ms"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "lease_id", b"lease_id", "mode", b"mode", "name", b"name", "namespace", b"namespace", "operation", b"operation", "owner", b"owner", "permits", b"permits", "ttl_ms", b"ttl_ms", "value", b"value", "wait_ms", b"wait_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___LockRequest = LockRequest
+Global___LockRequest: _TypeAlias = LockRequest  # noqa: Y015
 
-@typing_extensions.final
-class LockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader:
-        """This entry held the lock at header.revision."""
-    token: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    token: _builtins.int
     """Fencing token."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """The lease that the entry is attached to."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader:
+        """This entry held the lock at header.revision."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        token: builtins.int = ...,
-        lease_id: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        token: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "lease_id", b"lease_id", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "lease_id", b"lease_id", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LockResponse = LockResponse
+Global___LockResponse: _TypeAlias = LockResponse  # noqa: Y015
 
-@typing_extensions.final
-class UnlockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UnlockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    name: builtins.str
-    owner: builtins.str
-    lease_id: builtins.int
-    token: builtins.int
+    name: _builtins.str
+    owner: _builtins.str
+    lease_id: _builtins.int
+    token: _builtins.int
     """Fencing token of the grant; 0 means the owner's entry under this lease, whether it holds the lock or waits."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        token: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        token: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "operation", b"operation", "owner", b"owner", "token", b"token"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "operation", b"operation", "owner", b"owner", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___UnlockRequest = UnlockRequest
+Global___UnlockRequest: _TypeAlias = UnlockRequest  # noqa: Y015
 
-@typing_extensions.final
-class UnlockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class UnlockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___UnlockResponse = UnlockResponse
+Global___UnlockResponse: _TypeAlias = UnlockResponse  # noqa: Y015
 
-@typing_extensions.final
-class VerifyLockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class VerifyLockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    token: builtins.int
+    name: _builtins.str
+    token: _builtins.int
     """Token to verify, greater than 0."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        token: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        token: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "namespace", b"namespace", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "namespace", b"namespace", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___VerifyLockRequest = VerifyLockRequest
+Global___VerifyLockRequest: _TypeAlias = VerifyLockRequest  # noqa: Y015
 
-@typing_extensions.final
-class VerifyLockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class VerifyLockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    HELD_FIELD_NUMBER: builtins.int
-    HOLDER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    held: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    HELD_FIELD_NUMBER: _builtins.int
+    HOLDER_FIELD_NUMBER: _builtins.int
+    held: _builtins.bool
     """Whether the token holds the lock at header.revision."""
-    @property
-    def holder(self) -> global___LockHolder:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def holder(self) -> Global___LockHolder:
         """The token's entry if it holds the lock, otherwise the longest-standing holder; absent if the lock is free."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        held: builtins.bool = ...,
-        holder: global___LockHolder | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        held: _builtins.bool = ...,
+        holder: Global___LockHolder | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_holder", b"_holder", "header", b"header", "held", b"held", "holder", b"holder"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_holder", b"_holder"]) -> typing_extensions.Literal["holder"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_holder", b"_holder", "header", b"header", "held", b"held", "holder", b"holder"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__holder: _TypeAlias = _typing.Literal["holder"]  # noqa: Y015
+    _WhichOneofArgType__holder: _TypeAlias = _typing.Literal["_holder", b"_holder"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__holder) -> _WhichOneofReturnType__holder | None: ...
 
-global___VerifyLockResponse = VerifyLockResponse
+Global___VerifyLockResponse: _TypeAlias = VerifyLockResponse  # noqa: Y015
 
-@typing_extensions.final
-class RenewLockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RenewLockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    owner: builtins.str
-    lease_id: builtins.int
-    token: builtins.int
+    name: _builtins.str
+    owner: _builtins.str
+    lease_id: _builtins.int
+    token: _builtins.int
     """Token of the grant, greater than 0."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        token: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        token: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "token", b"token"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RenewLockRequest = RenewLockRequest
+Global___RenewLockRequest: _TypeAlias = RenewLockRequest  # noqa: Y015
 
-@typing_extensions.final
-class RenewLockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RenewLockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    ttl_ms: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    ttl_ms: _builtins.int
     """Remaining time to live of the lease."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        ttl_ms: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        ttl_ms: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "ttl_ms", b"ttl_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "ttl_ms", b"ttl_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RenewLockResponse = RenewLockResponse
+Global___RenewLockResponse: _TypeAlias = RenewLockResponse  # noqa: Y015
 
-@typing_extensions.final
-class ProclaimRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ProclaimRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    name: builtins.str
-    token: builtins.int
+    name: _builtins.str
+    token: _builtins.int
     """Token of the grant, greater than 0."""
-    value: builtins.bytes
+    value: _builtins.bytes
     """New value, 0 to 4096 bytes."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
-        token: builtins.int = ...,
-        value: builtins.bytes = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
+        token: _builtins.int = ...,
+        value: _builtins.bytes = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "name", b"name", "namespace", b"namespace", "operation", b"operation", "token", b"token", "value", b"value"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "name", b"name", "namespace", b"namespace", "operation", b"operation", "token", b"token", "value", b"value"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ProclaimRequest = ProclaimRequest
+Global___ProclaimRequest: _TypeAlias = ProclaimRequest  # noqa: Y015
 
-@typing_extensions.final
-class ProclaimResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ProclaimResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ProclaimResponse = ProclaimResponse
+Global___ProclaimResponse: _TypeAlias = ProclaimResponse  # noqa: Y015
 
-@typing_extensions.final
-class ObserveLockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ObserveLockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
+    name: _builtins.str
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "namespace", b"namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ObserveLockRequest = ObserveLockRequest
+Global___ObserveLockRequest: _TypeAlias = ObserveLockRequest  # noqa: Y015
 
-@typing_extensions.final
-class ObserveLockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ObserveLockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    HOLDER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader:
+    HEADER_FIELD_NUMBER: _builtins.int
+    HOLDER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader:
         """header.revision is the revision that this state reflects."""
-    @property
-    def holder(self) -> global___LockHolder:
+
+    @_builtins.property
+    def holder(self) -> Global___LockHolder:
         """The longest-standing holder; absent if the lock is free."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        holder: global___LockHolder | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        holder: Global___LockHolder | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_holder", b"_holder"]) -> typing_extensions.Literal["holder"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_holder", b"_holder", "header", b"header", "holder", b"holder"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__holder: _TypeAlias = _typing.Literal["holder"]  # noqa: Y015
+    _WhichOneofArgType__holder: _TypeAlias = _typing.Literal["_holder", b"_holder"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__holder) -> _WhichOneofReturnType__holder | None: ...
 
-global___ObserveLockResponse = ObserveLockResponse
+Global___ObserveLockResponse: _TypeAlias = ObserveLockResponse  # noqa: Y015
 
-@typing_extensions.final
-class LockHolder(google.protobuf.message.Message):
+@_typing.final
+class LockHolder(_message.Message):
     """An entry that holds a lock."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    TOKEN_FIELD_NUMBER: builtins.int
-    VALUE_FIELD_NUMBER: builtins.int
-    SINCE_MS_FIELD_NUMBER: builtins.int
-    VALUE_REVISION_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    FROM_ADDRESS_FIELD_NUMBER: builtins.int
-    FROM_INTERFACE_FIELD_NUMBER: builtins.int
-    owner: builtins.str
-    lease_id: builtins.int
-    mode: global___LockMode.ValueType
-    token: builtins.int
-    value: builtins.bytes
-    since_ms: builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    VALUE_REVISION_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    FROM_ADDRESS_FIELD_NUMBER: _builtins.int
+    FROM_INTERFACE_FIELD_NUMBER: _builtins.int
+    owner: _builtins.str
+    lease_id: _builtins.int
+    mode: Global___LockMode.ValueType
+    token: _builtins.int
+    value: _builtins.bytes
+    since_ms: _builtins.int
     """When the entry joined the queue, by the leader's clock, in ms since 1970."""
-    value_revision: builtins.int
+    value_revision: _builtins.int
     """Revision of the last change of the value."""
-    principal: builtins.str
+    principal: _builtins.str
     """The authenticated principal that requested the lock; empty means "anonymous"."""
-    from_address: builtins.str
+    from_address: _builtins.str
     """IP address that the request came from; empty if it is not known."""
-    from_interface: builtins.str
+    from_interface: _builtins.str
     """The API that the request came through; empty means "store.v1"."""
     def __init__(
         self,
         *,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        mode: global___LockMode.ValueType = ...,
-        token: builtins.int = ...,
-        value: builtins.bytes = ...,
-        since_ms: builtins.int = ...,
-        value_revision: builtins.int = ...,
-        principal: builtins.str = ...,
-        from_address: builtins.str = ...,
-        from_interface: builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        mode: Global___LockMode.ValueType = ...,
+        token: _builtins.int = ...,
+        value: _builtins.bytes = ...,
+        since_ms: _builtins.int = ...,
+        value_revision: _builtins.int = ...,
+        principal: _builtins.str = ...,
+        from_address: _builtins.str = ...,
+        from_interface: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["from_address", b"from_address", "from_interface", b"from_interface", "lease_id", b"lease_id", "mode", b"mode", "owner", b"owner", "principal", b"principal", "since_ms", b"since_ms", "token", b"token", "value", b"value", "value_revision", b"value_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from_address", b"from_address", "from_interface", b"from_interface", "lease_id", b"lease_id", "mode", b"mode", "owner", b"owner", "principal", b"principal", "since_ms", b"since_ms", "token", b"token", "value", b"value", "value_revision", b"value_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LockHolder = LockHolder
+Global___LockHolder: _TypeAlias = LockHolder  # noqa: Y015
 
-@typing_extensions.final
-class LockWaiter(google.protobuf.message.Message):
+@_typing.final
+class LockWaiter(_message.Message):
     """An entry that waits for a lock. Its token is not shown until it holds the lock."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    MODE_FIELD_NUMBER: builtins.int
-    SINCE_MS_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    FROM_ADDRESS_FIELD_NUMBER: builtins.int
-    FROM_INTERFACE_FIELD_NUMBER: builtins.int
-    owner: builtins.str
-    lease_id: builtins.int
-    mode: global___LockMode.ValueType
-    since_ms: builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    FROM_ADDRESS_FIELD_NUMBER: _builtins.int
+    FROM_INTERFACE_FIELD_NUMBER: _builtins.int
+    owner: _builtins.str
+    lease_id: _builtins.int
+    mode: Global___LockMode.ValueType
+    since_ms: _builtins.int
     """When the entry joined the queue, by the leader's clock, in ms since 1970."""
-    principal: builtins.str
+    principal: _builtins.str
     """The principal, address and API of the request, as in LockHolder."""
-    from_address: builtins.str
-    from_interface: builtins.str
+    from_address: _builtins.str
+    from_interface: _builtins.str
     def __init__(
         self,
         *,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        mode: global___LockMode.ValueType = ...,
-        since_ms: builtins.int = ...,
-        principal: builtins.str = ...,
-        from_address: builtins.str = ...,
-        from_interface: builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        mode: Global___LockMode.ValueType = ...,
+        since_ms: _builtins.int = ...,
+        principal: _builtins.str = ...,
+        from_address: _builtins.str = ...,
+        from_interface: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["from_address", b"from_address", "from_interface", b"from_interface", "lease_id", b"lease_id", "mode", b"mode", "owner", b"owner", "principal", b"principal", "since_ms", b"since_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from_address", b"from_address", "from_interface", b"from_interface", "lease_id", b"lease_id", "mode", b"mode", "owner", b"owner", "principal", b"principal", "since_ms", b"since_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LockWaiter = LockWaiter
+Global___LockWaiter: _TypeAlias = LockWaiter  # noqa: Y015
 
-@typing_extensions.final
-class DescribeLockRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DescribeLockRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
-        """Read consistency."""
-    limit: builtins.int
+    name: _builtins.str
+    limit: _builtins.int
     """Maximum number of holders, and of waiters, 0 to 1,000; 0 means 1,000."""
-    def __init__(
-        self,
-        *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        limit: builtins.int = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["limit", b"limit", "name", b"name", "namespace", b"namespace", "read", b"read"]) -> None: ...
-
-global___DescribeLockRequest = DescribeLockRequest
-
-@typing_extensions.final
-class DescribeLockResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    HEADER_FIELD_NUMBER: builtins.int
-    HOLDERS_FIELD_NUMBER: builtins.int
-    WAITERS_FIELD_NUMBER: builtins.int
-    HOLDER_COUNT_FIELD_NUMBER: builtins.int
-    WAITER_COUNT_FIELD_NUMBER: builtins.int
-    PERMITS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def holders(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___LockHolder]:
-        """Sorted by token; empty if the lock is free."""
-    @property
-    def waiters(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___LockWaiter]:
-        """In queue order."""
-    holder_count: builtins.int
-    """Total number of holders."""
-    waiter_count: builtins.int
-    """Total number of waiters."""
-    permits: builtins.int
-    """Number of permits; 0 if the lock is not a semaphore."""
-    def __init__(
-        self,
-        *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        holders: collections.abc.Iterable[global___LockHolder] | None = ...,
-        waiters: collections.abc.Iterable[global___LockWaiter] | None = ...,
-        holder_count: builtins.int = ...,
-        waiter_count: builtins.int = ...,
-        permits: builtins.int = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "holder_count", b"holder_count", "holders", b"holders", "permits", b"permits", "waiter_count", b"waiter_count", "waiters", b"waiters"]) -> None: ...
-
-global___DescribeLockResponse = DescribeLockResponse
-
-@typing_extensions.final
-class ListLocksRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    AFTER_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    """Namespace; empty means "default"."""
-    prefix: builtins.str
-    """Only names with this prefix; empty means all."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions:
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
         """Read consistency."""
-    after: builtins.str
-    """Only names after this one; empty starts at the first."""
-    limit: builtins.int
-    """Maximum number of locks, 0 to 1,000; 0 means 1,000."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        prefix: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        after: builtins.str = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["limit", b"limit", "name", b"name", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListLocksRequest = ListLocksRequest
+Global___DescribeLockRequest: _TypeAlias = DescribeLockRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListLocksResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DescribeLockResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    LOCKS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def locks(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___LockSummary]:
-        """Sorted by name."""
-    more: builtins.bool
-    """True if more locks follow."""
-    def __init__(
-        self,
-        *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        locks: collections.abc.Iterable[global___LockSummary] | None = ...,
-        more: builtins.bool = ...,
-    ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "locks", b"locks", "more", b"more"]) -> None: ...
-
-global___ListLocksResponse = ListLocksResponse
-
-@typing_extensions.final
-class LockSummary(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
-
-    NAME_FIELD_NUMBER: builtins.int
-    HOLDER_COUNT_FIELD_NUMBER: builtins.int
-    WAITER_COUNT_FIELD_NUMBER: builtins.int
-    PERMITS_FIELD_NUMBER: builtins.int
-    HOLDER_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    holder_count: builtins.int
-    waiter_count: builtins.int
-    permits: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    HOLDERS_FIELD_NUMBER: _builtins.int
+    WAITERS_FIELD_NUMBER: _builtins.int
+    HOLDER_COUNT_FIELD_NUMBER: _builtins.int
+    WAITER_COUNT_FIELD_NUMBER: _builtins.int
+    PERMITS_FIELD_NUMBER: _builtins.int
+    holder_count: _builtins.int
+    """Total number of holders."""
+    waiter_count: _builtins.int
+    """Total number of waiters."""
+    permits: _builtins.int
     """Number of permits; 0 if the lock is not a semaphore."""
-    @property
-    def holder(self) -> global___LockHolder:
-        """The longest-standing holder."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def holders(self) -> _containers.RepeatedCompositeFieldContainer[Global___LockHolder]:
+        """Sorted by token; empty if the lock is free."""
+
+    @_builtins.property
+    def waiters(self) -> _containers.RepeatedCompositeFieldContainer[Global___LockWaiter]:
+        """In queue order."""
+
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        holder_count: builtins.int = ...,
-        waiter_count: builtins.int = ...,
-        permits: builtins.int = ...,
-        holder: global___LockHolder | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        holders: _abc.Iterable[Global___LockHolder] | None = ...,
+        waiters: _abc.Iterable[Global___LockWaiter] | None = ...,
+        holder_count: _builtins.int = ...,
+        waiter_count: _builtins.int = ...,
+        permits: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["holder", b"holder"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["holder", b"holder", "holder_count", b"holder_count", "name", b"name", "permits", b"permits", "waiter_count", b"waiter_count"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "holder_count", b"holder_count", "holders", b"holders", "permits", b"permits", "waiter_count", b"waiter_count", "waiters", b"waiters"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LockSummary = LockSummary
+Global___DescribeLockResponse: _TypeAlias = DescribeLockResponse  # noqa: Y015
 
-@typing_extensions.final
-class EnterBarrierRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListLocksRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    PARTIES_FIELD_NUMBER: builtins.int
-    WAIT_MS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    owner: builtins.str
-    lease_id: builtins.int
+    prefix: _builtins.str
+    """Only names with this prefix; empty means all."""
+    after: _builtins.str
+    """Only names after this one; empty starts at the first."""
+    limit: _builtins.int
+    """Maximum number of locks, 0 to 1,000; 0 means 1,000."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency."""
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        prefix: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        after: _builtins.str = ...,
+        limit: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLocksRequest: _TypeAlias = ListLocksRequest  # noqa: Y015
+
+@_typing.final
+class ListLocksResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    LOCKS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
+    """True if more locks follow."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def locks(self) -> _containers.RepeatedCompositeFieldContainer[Global___LockSummary]:
+        """Sorted by name."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        locks: _abc.Iterable[Global___LockSummary] | None = ...,
+        more: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "locks", b"locks", "more", b"more"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLocksResponse: _TypeAlias = ListLocksResponse  # noqa: Y015
+
+@_typing.final
+class LockSummary(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    HOLDER_COUNT_FIELD_NUMBER: _builtins.int
+    WAITER_COUNT_FIELD_NUMBER: _builtins.int
+    PERMITS_FIELD_NUMBER: _builtins.int
+    HOLDER_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    holder_count: _builtins.int
+    waiter_count: _builtins.int
+    permits: _builtins.int
+    """Number of permits; 0 if the lock is not a semaphore."""
+    @_builtins.property
+    def holder(self) -> Global___LockHolder:
+        """The longest-standing holder."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        holder_count: _builtins.int = ...,
+        waiter_count: _builtins.int = ...,
+        permits: _builtins.int = ...,
+        holder: Global___LockHolder | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "holder_count", b"holder_count", "name", b"name", "permits", b"permits", "waiter_count", b"waiter_count"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LockSummary: _TypeAlias = LockSummary  # noqa: Y015
+
+@_typing.final
+class EnterBarrierRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    PARTIES_FIELD_NUMBER: _builtins.int
+    WAIT_MS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    name: _builtins.str
+    owner: _builtins.str
+    lease_id: _builtins.int
     """The lease that the party is attached to, which the caller keeps alive."""
-    parties: builtins.int
+    parties: _builtins.int
     """Number of parties that must enter, 1 to 1,000. Additional parties that arrive before the barrier opens also pass."""
-    wait_ms: builtins.int
+    wait_ms: _builtins.int
     """Maximum wait, 0 to 86,400,000 ms (one day)."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        parties: builtins.int = ...,
-        wait_ms: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        parties: _builtins.int = ...,
+        wait_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "parties", b"parties", "wait_ms", b"wait_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "parties", b"parties", "wait_ms", b"wait_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___EnterBarrierRequest = EnterBarrierRequest
+Global___EnterBarrierRequest: _TypeAlias = EnterBarrierRequest  # noqa: Y015
 
-@typing_extensions.final
-class EnterBarrierResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class EnterBarrierResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___EnterBarrierResponse = EnterBarrierResponse
+Global___EnterBarrierResponse: _TypeAlias = EnterBarrierResponse  # noqa: Y015
 
-@typing_extensions.final
-class LeaveBarrierRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaveBarrierRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    OWNER_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    PARTIES_FIELD_NUMBER: builtins.int
-    WAIT_MS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    PARTIES_FIELD_NUMBER: _builtins.int
+    WAIT_MS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    owner: builtins.str
-    lease_id: builtins.int
-    parties: builtins.int
+    name: _builtins.str
+    owner: _builtins.str
+    lease_id: _builtins.int
+    parties: _builtins.int
     """The same number as in EnterBarrierRequest."""
-    wait_ms: builtins.int
+    wait_ms: _builtins.int
     """Maximum wait, 0 to 86,400,000 ms (one day); 0 leaves without waiting."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        owner: builtins.str = ...,
-        lease_id: builtins.int = ...,
-        parties: builtins.int = ...,
-        wait_ms: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        owner: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+        parties: _builtins.int = ...,
+        wait_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "parties", b"parties", "wait_ms", b"wait_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "owner", b"owner", "parties", b"parties", "wait_ms", b"wait_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaveBarrierRequest = LeaveBarrierRequest
+Global___LeaveBarrierRequest: _TypeAlias = LeaveBarrierRequest  # noqa: Y015
 
-@typing_extensions.final
-class LeaveBarrierResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class LeaveBarrierResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___LeaveBarrierResponse = LeaveBarrierResponse
+Global___LeaveBarrierResponse: _TypeAlias = LeaveBarrierResponse  # noqa: Y015
 
-@typing_extensions.final
-class CreateLatchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CreateLatchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    COUNT_FIELD_NUMBER: builtins.int
-    LEASE_ID_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    name: builtins.str
-    count: builtins.int
+    name: _builtins.str
+    count: _builtins.int
     """Initial count, 1 to 1,000,000,000."""
-    lease_id: builtins.int
+    lease_id: _builtins.int
     """The lease that the latch is attached to; 0 means none."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
-        count: builtins.int = ...,
-        lease_id: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
+        count: _builtins.int = ...,
+        lease_id: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "count", b"count", "lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "count", b"count", "lease_id", b"lease_id", "name", b"name", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___CreateLatchRequest = CreateLatchRequest
+Global___CreateLatchRequest: _TypeAlias = CreateLatchRequest  # noqa: Y015
 
-@typing_extensions.final
-class CreateLatchResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CreateLatchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CreateLatchResponse = CreateLatchResponse
+Global___CreateLatchResponse: _TypeAlias = CreateLatchResponse  # noqa: Y015
 
-@typing_extensions.final
-class CountDownRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CountDownRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    BY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    BY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key. Without it, a retry can count down twice."""
-    name: builtins.str
-    by: builtins.int
+    name: _builtins.str
+    by: _builtins.int
     """The amount to subtract, 1 to 1,000,000,000; 0 means 1."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key. Without it, a retry can count down twice."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
-        by: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
+        by: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "by", b"by", "name", b"name", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "by", b"by", "name", b"name", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___CountDownRequest = CountDownRequest
+Global___CountDownRequest: _TypeAlias = CountDownRequest  # noqa: Y015
 
-@typing_extensions.final
-class CountDownResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class CountDownResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REMAINING_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    remaining: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    REMAINING_FIELD_NUMBER: _builtins.int
+    remaining: _builtins.int
     """The remaining count."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        remaining: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        remaining: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "remaining", b"remaining"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "remaining", b"remaining"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CountDownResponse = CountDownResponse
+Global___CountDownResponse: _TypeAlias = CountDownResponse  # noqa: Y015
 
-@typing_extensions.final
-class AwaitLatchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AwaitLatchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    WAIT_MS_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    WAIT_MS_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    name: builtins.str
-    wait_ms: builtins.int
+    name: _builtins.str
+    wait_ms: _builtins.int
     """Maximum wait, 0 to 86,400,000 ms (one day)."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        name: builtins.str = ...,
-        wait_ms: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        name: _builtins.str = ...,
+        wait_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "namespace", b"namespace", "wait_ms", b"wait_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "namespace", b"namespace", "wait_ms", b"wait_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AwaitLatchRequest = AwaitLatchRequest
+Global___AwaitLatchRequest: _TypeAlias = AwaitLatchRequest  # noqa: Y015
 
-@typing_extensions.final
-class AwaitLatchResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class AwaitLatchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___AwaitLatchResponse = AwaitLatchResponse
+Global___AwaitLatchResponse: _TypeAlias = AwaitLatchResponse  # noqa: Y015
 
-@typing_extensions.final
-class DeleteLatchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteLatchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
+    name: _builtins.str
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
-    name: builtins.str
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        name: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "name", b"name", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "name", b"name", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___DeleteLatchRequest = DeleteLatchRequest
+Global___DeleteLatchRequest: _TypeAlias = DeleteLatchRequest  # noqa: Y015
 
-@typing_extensions.final
-class DeleteLatchResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class DeleteLatchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___DeleteLatchResponse = DeleteLatchResponse
+Global___DeleteLatchResponse: _TypeAlias = DeleteLatchResponse  # noqa: Y015

@@ -16,17 +16,36 @@ A holder can lose the lock without noticing, for example if its process is pause
 protected resource must therefore check the fencing token. Writes to Store do so with required_locks of Put, Delete
 and Txn. Other resources should reject a token lower than the greatest one that they have seen, or call Verify.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.lock_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import lock_pb2 as _lock_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class LocksStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Lock: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.LockRequest,
-        store_client.v1.lock_pb2.LockResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> LocksAsyncStub: ...
+    Lock: _grpc.UnaryUnaryMultiCallable[_lock_pb2.LockRequest, _lock_pb2.LockResponse]
     """Joins the queue of a lock and waits until the lock is granted.
 
     The call is idempotent: a repeated call with the same lease and owner finds the existing entry, keeps its queue
@@ -41,52 +60,28 @@ class LocksStub:
     if the name is in use as another kind of lock, or this owner is queued with another mode; LEASE_NOT_FOUND;
     OVERLOADED if there are too many waiters.
     """
-    Unlock: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.UnlockRequest,
-        store_client.v1.lock_pb2.UnlockResponse,
-    ]
+    Unlock: _grpc.UnaryUnaryMultiCallable[_lock_pb2.UnlockRequest, _lock_pb2.UnlockResponse]
     """Releases a lock, or leaves its queue. Fails with LOCK_NOT_HELD if there is no entry with that lease, owner and
     token. A caller that has stopped waiting and does not know whether its entry still exists should therefore retry
     Unlock until it gets a response.
     """
-    Verify: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.VerifyLockRequest,
-        store_client.v1.lock_pb2.VerifyLockResponse,
-    ]
+    Verify: _grpc.UnaryUnaryMultiCallable[_lock_pb2.VerifyLockRequest, _lock_pb2.VerifyLockResponse]
     """Checks, with a linearizable read, whether a fencing token currently holds the lock. Resources outside Store can
     call it before they accept a token.
     """
-    RenewLock: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.RenewLockRequest,
-        store_client.v1.lock_pb2.RenewLockResponse,
-    ]
+    RenewLock: _grpc.UnaryUnaryMultiCallable[_lock_pb2.RenewLockRequest, _lock_pb2.RenewLockResponse]
     """Renews a holder's lease if its token still holds the lock. Fails with LOCK_NOT_HELD otherwise."""
-    Proclaim: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.ProclaimRequest,
-        store_client.v1.lock_pb2.ProclaimResponse,
-    ]
+    Proclaim: _grpc.UnaryUnaryMultiCallable[_lock_pb2.ProclaimRequest, _lock_pb2.ProclaimResponse]
     """Changes the value that a holder publishes. Fails with LOCK_NOT_HELD if the token does not hold the lock."""
-    ObserveLock: grpc.UnaryStreamMultiCallable[
-        store_client.v1.lock_pb2.ObserveLockRequest,
-        store_client.v1.lock_pb2.ObserveLockResponse,
-    ]
+    ObserveLock: _grpc.UnaryStreamMultiCallable[_lock_pb2.ObserveLockRequest, _lock_pb2.ObserveLockResponse]
     """Streams the current holder of a lock and then each change, for example to track an elected leader. Changes that
     happen faster than the caller reads are coalesced. The stream stays open until the caller cancels it.
     """
-    DescribeLock: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.DescribeLockRequest,
-        store_client.v1.lock_pb2.DescribeLockResponse,
-    ]
+    DescribeLock: _grpc.UnaryUnaryMultiCallable[_lock_pb2.DescribeLockRequest, _lock_pb2.DescribeLockResponse]
     """Returns the holders and waiters of a lock, in queue order."""
-    ListLocks: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.ListLocksRequest,
-        store_client.v1.lock_pb2.ListLocksResponse,
-    ]
+    ListLocks: _grpc.UnaryUnaryMultiCallable[_lock_pb2.ListLocksRequest, _lock_pb2.ListLocksResponse]
     """Lists the held locks of a namespace, sorted by name."""
-    EnterBarrier: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.EnterBarrierRequest,
-        store_client.v1.lock_pb2.EnterBarrierResponse,
-    ]
+    EnterBarrier: _grpc.UnaryUnaryMultiCallable[_lock_pb2.EnterBarrierRequest, _lock_pb2.EnterBarrierResponse]
     """Enters a double barrier and waits until all parties have entered. A repeated call with the same lease and owner
     counts once. If parties of the previous round have not left yet, the call first waits for them to leave. If the
     call finishes before all parties have entered, this party is removed.
@@ -94,43 +89,90 @@ class LocksStub:
     Errors: WAIT_TIMEOUT; LOCK_LOST if the lease expired; LOCK_MISMATCH if other callers wait for a different number of
     parties; LEASE_NOT_FOUND.
     """
-    LeaveBarrier: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.LeaveBarrierRequest,
-        store_client.v1.lock_pb2.LeaveBarrierResponse,
-    ]
+    LeaveBarrier: _grpc.UnaryUnaryMultiCallable[_lock_pb2.LeaveBarrierRequest, _lock_pb2.LeaveBarrierResponse]
     """Leaves a double barrier and waits until all parties have left or their leases have expired. After WAIT_TIMEOUT the
     caller has still left. Leaving a barrier that the caller has not entered is not an error.
     """
-    CreateLatch: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.CreateLatchRequest,
-        store_client.v1.lock_pb2.CreateLatchResponse,
-    ]
+    CreateLatch: _grpc.UnaryUnaryMultiCallable[_lock_pb2.CreateLatchRequest, _lock_pb2.CreateLatchResponse]
     """Creates a countdown latch. Fails with LATCH_EXISTS if the name is taken."""
-    CountDown: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.CountDownRequest,
-        store_client.v1.lock_pb2.CountDownResponse,
-    ]
+    CountDown: _grpc.UnaryUnaryMultiCallable[_lock_pb2.CountDownRequest, _lock_pb2.CountDownResponse]
     """Decrements a latch, but not below zero. Fails with LATCH_NOT_FOUND if there is no such latch."""
-    AwaitLatch: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.AwaitLatchRequest,
-        store_client.v1.lock_pb2.AwaitLatchResponse,
-    ]
+    AwaitLatch: _grpc.UnaryUnaryMultiCallable[_lock_pb2.AwaitLatchRequest, _lock_pb2.AwaitLatchResponse]
     """Waits until a latch reaches zero. Errors: LATCH_NOT_FOUND, also if the latch is deleted during the wait;
     WAIT_TIMEOUT.
     """
-    DeleteLatch: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.lock_pb2.DeleteLatchRequest,
-        store_client.v1.lock_pb2.DeleteLatchResponse,
-    ]
+    DeleteLatch: _grpc.UnaryUnaryMultiCallable[_lock_pb2.DeleteLatchRequest, _lock_pb2.DeleteLatchResponse]
     """Deletes a latch. Fails with LATCH_NOT_FOUND if there is no such latch."""
 
-class LocksServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class LocksAsyncStub(LocksStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Lock: _aio.UnaryUnaryMultiCallable[_lock_pb2.LockRequest, _lock_pb2.LockResponse]  # type: ignore[assignment]
+    """Joins the queue of a lock and waits until the lock is granted.
+
+    The call is idempotent: a repeated call with the same lease and owner finds the existing entry, keeps its queue
+    position and returns the same token. The newest call takes ownership of the entry, and an older call that is still
+    waiting fails with LOCK_LOST.
+
+    If the call times out, is cancelled or loses its connection before the grant, its entry is removed, so that no lock
+    is held without a holder. If the member crashes at that moment, the entry remains at most until its lease expires.
+    A member that shuts down keeps the entry and responds with NOT_READY, so that a retry on another member finds it.
+
+    Errors: WAIT_TIMEOUT, with the holder in the details; LOCK_LOST if the lease expired during the wait; LOCK_MISMATCH
+    if the name is in use as another kind of lock, or this owner is queued with another mode; LEASE_NOT_FOUND;
+    OVERLOADED if there are too many waiters.
+    """
+    Unlock: _aio.UnaryUnaryMultiCallable[_lock_pb2.UnlockRequest, _lock_pb2.UnlockResponse]  # type: ignore[assignment]
+    """Releases a lock, or leaves its queue. Fails with LOCK_NOT_HELD if there is no entry with that lease, owner and
+    token. A caller that has stopped waiting and does not know whether its entry still exists should therefore retry
+    Unlock until it gets a response.
+    """
+    Verify: _aio.UnaryUnaryMultiCallable[_lock_pb2.VerifyLockRequest, _lock_pb2.VerifyLockResponse]  # type: ignore[assignment]
+    """Checks, with a linearizable read, whether a fencing token currently holds the lock. Resources outside Store can
+    call it before they accept a token.
+    """
+    RenewLock: _aio.UnaryUnaryMultiCallable[_lock_pb2.RenewLockRequest, _lock_pb2.RenewLockResponse]  # type: ignore[assignment]
+    """Renews a holder's lease if its token still holds the lock. Fails with LOCK_NOT_HELD otherwise."""
+    Proclaim: _aio.UnaryUnaryMultiCallable[_lock_pb2.ProclaimRequest, _lock_pb2.ProclaimResponse]  # type: ignore[assignment]
+    """Changes the value that a holder publishes. Fails with LOCK_NOT_HELD if the token does not hold the lock."""
+    ObserveLock: _aio.UnaryStreamMultiCallable[_lock_pb2.ObserveLockRequest, _lock_pb2.ObserveLockResponse]  # type: ignore[assignment]
+    """Streams the current holder of a lock and then each change, for example to track an elected leader. Changes that
+    happen faster than the caller reads are coalesced. The stream stays open until the caller cancels it.
+    """
+    DescribeLock: _aio.UnaryUnaryMultiCallable[_lock_pb2.DescribeLockRequest, _lock_pb2.DescribeLockResponse]  # type: ignore[assignment]
+    """Returns the holders and waiters of a lock, in queue order."""
+    ListLocks: _aio.UnaryUnaryMultiCallable[_lock_pb2.ListLocksRequest, _lock_pb2.ListLocksResponse]  # type: ignore[assignment]
+    """Lists the held locks of a namespace, sorted by name."""
+    EnterBarrier: _aio.UnaryUnaryMultiCallable[_lock_pb2.EnterBarrierRequest, _lock_pb2.EnterBarrierResponse]  # type: ignore[assignment]
+    """Enters a double barrier and waits until all parties have entered. A repeated call with the same lease and owner
+    counts once. If parties of the previous round have not left yet, the call first waits for them to leave. If the
+    call finishes before all parties have entered, this party is removed.
+
+    Errors: WAIT_TIMEOUT; LOCK_LOST if the lease expired; LOCK_MISMATCH if other callers wait for a different number of
+    parties; LEASE_NOT_FOUND.
+    """
+    LeaveBarrier: _aio.UnaryUnaryMultiCallable[_lock_pb2.LeaveBarrierRequest, _lock_pb2.LeaveBarrierResponse]  # type: ignore[assignment]
+    """Leaves a double barrier and waits until all parties have left or their leases have expired. After WAIT_TIMEOUT the
+    caller has still left. Leaving a barrier that the caller has not entered is not an error.
+    """
+    CreateLatch: _aio.UnaryUnaryMultiCallable[_lock_pb2.CreateLatchRequest, _lock_pb2.CreateLatchResponse]  # type: ignore[assignment]
+    """Creates a countdown latch. Fails with LATCH_EXISTS if the name is taken."""
+    CountDown: _aio.UnaryUnaryMultiCallable[_lock_pb2.CountDownRequest, _lock_pb2.CountDownResponse]  # type: ignore[assignment]
+    """Decrements a latch, but not below zero. Fails with LATCH_NOT_FOUND if there is no such latch."""
+    AwaitLatch: _aio.UnaryUnaryMultiCallable[_lock_pb2.AwaitLatchRequest, _lock_pb2.AwaitLatchResponse]  # type: ignore[assignment]
+    """Waits until a latch reaches zero. Errors: LATCH_NOT_FOUND, also if the latch is deleted during the wait;
+    WAIT_TIMEOUT.
+    """
+    DeleteLatch: _aio.UnaryUnaryMultiCallable[_lock_pb2.DeleteLatchRequest, _lock_pb2.DeleteLatchResponse]  # type: ignore[assignment]
+    """Deletes a latch. Fails with LATCH_NOT_FOUND if there is no such latch."""
+
+class LocksServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Lock(
         self,
-        request: store_client.v1.lock_pb2.LockRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.LockResponse:
+        request: _lock_pb2.LockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.LockResponse, _abc.Awaitable[_lock_pb2.LockResponse]]:
         """Joins the queue of a lock and waits until the lock is granted.
 
         The call is idempotent: a repeated call with the same lease and owner finds the existing entry, keeps its queue
@@ -145,68 +187,76 @@ class LocksServicer(metaclass=abc.ABCMeta):
         if the name is in use as another kind of lock, or this owner is queued with another mode; LEASE_NOT_FOUND;
         OVERLOADED if there are too many waiters.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Unlock(
         self,
-        request: store_client.v1.lock_pb2.UnlockRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.UnlockResponse:
+        request: _lock_pb2.UnlockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.UnlockResponse, _abc.Awaitable[_lock_pb2.UnlockResponse]]:
         """Releases a lock, or leaves its queue. Fails with LOCK_NOT_HELD if there is no entry with that lease, owner and
         token. A caller that has stopped waiting and does not know whether its entry still exists should therefore retry
         Unlock until it gets a response.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Verify(
         self,
-        request: store_client.v1.lock_pb2.VerifyLockRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.VerifyLockResponse:
+        request: _lock_pb2.VerifyLockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.VerifyLockResponse, _abc.Awaitable[_lock_pb2.VerifyLockResponse]]:
         """Checks, with a linearizable read, whether a fencing token currently holds the lock. Resources outside Store can
         call it before they accept a token.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RenewLock(
         self,
-        request: store_client.v1.lock_pb2.RenewLockRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.RenewLockResponse:
+        request: _lock_pb2.RenewLockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.RenewLockResponse, _abc.Awaitable[_lock_pb2.RenewLockResponse]]:
         """Renews a holder's lease if its token still holds the lock. Fails with LOCK_NOT_HELD otherwise."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Proclaim(
         self,
-        request: store_client.v1.lock_pb2.ProclaimRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.ProclaimResponse:
+        request: _lock_pb2.ProclaimRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.ProclaimResponse, _abc.Awaitable[_lock_pb2.ProclaimResponse]]:
         """Changes the value that a holder publishes. Fails with LOCK_NOT_HELD if the token does not hold the lock."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ObserveLock(
         self,
-        request: store_client.v1.lock_pb2.ObserveLockRequest,
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.lock_pb2.ObserveLockResponse]:
+        request: _lock_pb2.ObserveLockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_lock_pb2.ObserveLockResponse], _abc.AsyncIterator[_lock_pb2.ObserveLockResponse]]:
         """Streams the current holder of a lock and then each change, for example to track an elected leader. Changes that
         happen faster than the caller reads are coalesced. The stream stays open until the caller cancels it.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DescribeLock(
         self,
-        request: store_client.v1.lock_pb2.DescribeLockRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.DescribeLockResponse:
+        request: _lock_pb2.DescribeLockRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.DescribeLockResponse, _abc.Awaitable[_lock_pb2.DescribeLockResponse]]:
         """Returns the holders and waiters of a lock, in queue order."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListLocks(
         self,
-        request: store_client.v1.lock_pb2.ListLocksRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.ListLocksResponse:
+        request: _lock_pb2.ListLocksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.ListLocksResponse, _abc.Awaitable[_lock_pb2.ListLocksResponse]]:
         """Lists the held locks of a namespace, sorted by name."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def EnterBarrier(
         self,
-        request: store_client.v1.lock_pb2.EnterBarrierRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.EnterBarrierResponse:
+        request: _lock_pb2.EnterBarrierRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.EnterBarrierResponse, _abc.Awaitable[_lock_pb2.EnterBarrierResponse]]:
         """Enters a double barrier and waits until all parties have entered. A repeated call with the same lease and owner
         counts once. If parties of the previous round have not left yet, the call first waits for them to leave. If the
         call finishes before all parties have entered, this party is removed.
@@ -214,44 +264,49 @@ class LocksServicer(metaclass=abc.ABCMeta):
         Errors: WAIT_TIMEOUT; LOCK_LOST if the lease expired; LOCK_MISMATCH if other callers wait for a different number of
         parties; LEASE_NOT_FOUND.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def LeaveBarrier(
         self,
-        request: store_client.v1.lock_pb2.LeaveBarrierRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.LeaveBarrierResponse:
+        request: _lock_pb2.LeaveBarrierRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.LeaveBarrierResponse, _abc.Awaitable[_lock_pb2.LeaveBarrierResponse]]:
         """Leaves a double barrier and waits until all parties have left or their leases have expired. After WAIT_TIMEOUT the
         caller has still left. Leaving a barrier that the caller has not entered is not an error.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def CreateLatch(
         self,
-        request: store_client.v1.lock_pb2.CreateLatchRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.CreateLatchResponse:
+        request: _lock_pb2.CreateLatchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.CreateLatchResponse, _abc.Awaitable[_lock_pb2.CreateLatchResponse]]:
         """Creates a countdown latch. Fails with LATCH_EXISTS if the name is taken."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def CountDown(
         self,
-        request: store_client.v1.lock_pb2.CountDownRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.CountDownResponse:
+        request: _lock_pb2.CountDownRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.CountDownResponse, _abc.Awaitable[_lock_pb2.CountDownResponse]]:
         """Decrements a latch, but not below zero. Fails with LATCH_NOT_FOUND if there is no such latch."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def AwaitLatch(
         self,
-        request: store_client.v1.lock_pb2.AwaitLatchRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.AwaitLatchResponse:
+        request: _lock_pb2.AwaitLatchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.AwaitLatchResponse, _abc.Awaitable[_lock_pb2.AwaitLatchResponse]]:
         """Waits until a latch reaches zero. Errors: LATCH_NOT_FOUND, also if the latch is deleted during the wait;
         WAIT_TIMEOUT.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DeleteLatch(
         self,
-        request: store_client.v1.lock_pb2.DeleteLatchRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.lock_pb2.DeleteLatchResponse:
+        request: _lock_pb2.DeleteLatchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lock_pb2.DeleteLatchResponse, _abc.Awaitable[_lock_pb2.DeleteLatchResponse]]:
         """Deletes a latch. Fails with LATCH_NOT_FOUND if there is no such latch."""
 
-def add_LocksServicer_to_server(servicer: LocksServicer, server: grpc.Server) -> None: ...
+def add_LocksServicer_to_server(servicer: LocksServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

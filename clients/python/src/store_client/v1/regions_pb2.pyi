@@ -7,186 +7,213 @@ services and configuration groups from other clusters, its sources, and stores t
 A link says how to reach a source. An import selects what one namespace copies over a link. A cluster exports only its own
 data, so copies never loop. Region names are 1 to 63 characters of a-z, 0-9, '-' and '_'.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
-import store_client.v1.config_pb2
-import store_client.v1.discovery_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import config_pb2 as _config_pb2
+from store_client.v1 import discovery_pb2 as _discovery_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class RegionLink(google.protobuf.message.Message):
+@_typing.final
+class RegionLink(_message.Message):
     """How to reach a source."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REGION_FIELD_NUMBER: builtins.int
-    ENDPOINTS_FIELD_NUMBER: builtins.int
-    CREDENTIAL_FIELD_NUMBER: builtins.int
-    SERVER_NAME_FIELD_NUMBER: builtins.int
-    HISTORY_FIELD_NUMBER: builtins.int
-    region: builtins.str
-    @property
-    def endpoints(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Client addresses of its members, 1 to 64."""
-    credential: builtins.str
+    REGION_FIELD_NUMBER: _builtins.int
+    ENDPOINTS_FIELD_NUMBER: _builtins.int
+    CREDENTIAL_FIELD_NUMBER: _builtins.int
+    SERVER_NAME_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    credential: _builtins.str
     """The name of a directory below the setting cluster.link-credentials of every member. It has the file ca.pem, and the file
     token or the files cert.pem and key.pem. Empty means a link without TLS and without a credential.
     """
-    server_name: builtins.str
+    server_name: _builtins.str
     """The name that the source's certificates must have; empty means the host of each endpoint."""
-    history: builtins.str
+    history: _builtins.str
     """Set by the server: identifies the source's founding and its latest restore. The link refuses any other."""
+    @_builtins.property
+    def endpoints(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Client addresses of its members, 1 to 64."""
+
     def __init__(
         self,
         *,
-        region: builtins.str = ...,
-        endpoints: collections.abc.Iterable[builtins.str] | None = ...,
-        credential: builtins.str = ...,
-        server_name: builtins.str = ...,
-        history: builtins.str = ...,
+        region: _builtins.str = ...,
+        endpoints: _abc.Iterable[_builtins.str] | None = ...,
+        credential: _builtins.str = ...,
+        server_name: _builtins.str = ...,
+        history: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["credential", b"credential", "endpoints", b"endpoints", "history", b"history", "region", b"region", "server_name", b"server_name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["credential", b"credential", "endpoints", b"endpoints", "history", b"history", "region", b"region", "server_name", b"server_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionLink = RegionLink
+Global___RegionLink: _TypeAlias = RegionLink  # noqa: Y015
 
-@typing_extensions.final
-class RegionSelection(google.protobuf.message.Message):
+@_typing.final
+class RegionSelection(_message.Message):
     """The services and groups of one namespace."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICES_FIELD_NUMBER: builtins.int
-    GROUPS_FIELD_NUMBER: builtins.int
-    SECRET_GROUPS_FIELD_NUMBER: builtins.int
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    SERVICES_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    SECRET_GROUPS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At most 100 names. A name that ends in '*' is a prefix."""
-    @property
-    def groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At most 100. Traffic policies and gateways cannot be copied."""
-    @property
-    def secret_groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def secret_groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Those of the groups whose secret entries are copied too."""
+
     def __init__(
         self,
         *,
-        services: collections.abc.Iterable[builtins.str] | None = ...,
-        groups: collections.abc.Iterable[builtins.str] | None = ...,
-        secret_groups: collections.abc.Iterable[builtins.str] | None = ...,
+        services: _abc.Iterable[_builtins.str] | None = ...,
+        groups: _abc.Iterable[_builtins.str] | None = ...,
+        secret_groups: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["groups", b"groups", "secret_groups", b"secret_groups", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["groups", b"groups", "secret_groups", b"secret_groups", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionSelection = RegionSelection
+Global___RegionSelection: _TypeAlias = RegionSelection  # noqa: Y015
 
-@typing_extensions.final
-class RegionStatusRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionStatusRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     def __init__(
         self,
     ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionStatusRequest = RegionStatusRequest
+Global___RegionStatusRequest: _TypeAlias = RegionStatusRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegionStatusResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionStatusResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    LINKS_FIELD_NUMBER: builtins.int
-    IMPORTS_FIELD_NUMBER: builtins.int
-    FAILOVERS_FIELD_NUMBER: builtins.int
-    EVACUATED_FIELD_NUMBER: builtins.int
-    WITHOUT_FAILOVER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    region: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    LINKS_FIELD_NUMBER: _builtins.int
+    IMPORTS_FIELD_NUMBER: _builtins.int
+    FAILOVERS_FIELD_NUMBER: _builtins.int
+    EVACUATED_FIELD_NUMBER: _builtins.int
+    WITHOUT_FAILOVER_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
     """The name of this region; empty if it has none."""
-    @property
-    def links(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___RegionLink]: ...
-    @property
-    def imports(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___RegionImport]:
-        """Sorted by namespace and region."""
-    @property
-    def failovers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___FailoverStatus]:
-        """The services with a failover policy, those that fail over or have a problem first; at most 1,000."""
-    evacuated: builtins.bool
-    without_failover: builtins.int
+    evacuated: _builtins.bool
+    without_failover: _builtins.int
     """During an evacuation, the number of services that have instances but no failover policy."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def links(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegionLink]: ...
+    @_builtins.property
+    def imports(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegionImport]:
+        """Sorted by namespace and region."""
+
+    @_builtins.property
+    def failovers(self) -> _containers.RepeatedCompositeFieldContainer[Global___FailoverStatus]:
+        """The services with a failover policy, those that fail over or have a problem first; at most 1,000."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        region: builtins.str = ...,
-        links: collections.abc.Iterable[global___RegionLink] | None = ...,
-        imports: collections.abc.Iterable[global___RegionImport] | None = ...,
-        failovers: collections.abc.Iterable[global___FailoverStatus] | None = ...,
-        evacuated: builtins.bool = ...,
-        without_failover: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        region: _builtins.str = ...,
+        links: _abc.Iterable[Global___RegionLink] | None = ...,
+        imports: _abc.Iterable[Global___RegionImport] | None = ...,
+        failovers: _abc.Iterable[Global___FailoverStatus] | None = ...,
+        evacuated: _builtins.bool = ...,
+        without_failover: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionStatusResponse = RegionStatusResponse
+Global___RegionStatusResponse: _TypeAlias = RegionStatusResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionImport(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionImport(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    SELECTION_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    CONFIGURATION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    region: builtins.str
-    @property
-    def selection(self) -> global___RegionSelection: ...
-    @property
-    def services(self) -> global___CopyStatus:
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    CONFIGURATION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    region: _builtins.str
+    @_builtins.property
+    def selection(self) -> Global___RegionSelection: ...
+    @_builtins.property
+    def services(self) -> Global___CopyStatus:
         """Each is set if the selection has such a part."""
-    @property
-    def configuration(self) -> global___CopyStatus: ...
+
+    @_builtins.property
+    def configuration(self) -> Global___CopyStatus: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        region: builtins.str = ...,
-        selection: global___RegionSelection | None = ...,
-        services: global___CopyStatus | None = ...,
-        configuration: global___CopyStatus | None = ...,
+        namespace: _builtins.str = ...,
+        region: _builtins.str = ...,
+        selection: Global___RegionSelection | None = ...,
+        services: Global___CopyStatus | None = ...,
+        configuration: Global___CopyStatus | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["configuration", b"configuration", "selection", b"selection", "services", b"services"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["configuration", b"configuration", "namespace", b"namespace", "region", b"region", "selection", b"selection", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["configuration", b"configuration", "selection", b"selection", "services", b"services"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["configuration", b"configuration", "namespace", b"namespace", "region", b"region", "selection", b"selection", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionImport = RegionImport
+Global___RegionImport: _TypeAlias = RegionImport  # noqa: Y015
 
-@typing_extensions.final
-class CopyStatus(google.protobuf.message.Message):
+@_typing.final
+class CopyStatus(_message.Message):
     """How current a copy is."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _State:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _StateEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[CopyStatus._State.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _StateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[CopyStatus._State.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         STATE_UNSPECIFIED: CopyStatus._State.ValueType  # 0
         """Not set."""
         STATE_CONNECTING: CopyStatus._State.ValueType  # 1
@@ -208,638 +235,726 @@ class CopyStatus(google.protobuf.message.Message):
     STATE_STALE: CopyStatus.State.ValueType  # 3
     STATE_PAUSED: CopyStatus.State.ValueType  # 4
 
-    STATE_FIELD_NUMBER: builtins.int
-    AGE_MS_FIELD_NUMBER: builtins.int
-    ERROR_FIELD_NUMBER: builtins.int
-    KEPT_FIELD_NUMBER: builtins.int
-    SOURCE_EVACUATED_FIELD_NUMBER: builtins.int
-    state: global___CopyStatus.State.ValueType
-    age_ms: builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    AGE_MS_FIELD_NUMBER: _builtins.int
+    ERROR_FIELD_NUMBER: _builtins.int
+    KEPT_FIELD_NUMBER: _builtins.int
+    SOURCE_EVACUATED_FIELD_NUMBER: _builtins.int
+    state: Global___CopyStatus.State.ValueType
+    age_ms: _builtins.int
     """The copy has every write that the source acknowledged more than this long ago. Absent before the first complete copy."""
-    error: builtins.str
+    error: _builtins.str
     """Why the copy does not advance; empty if nothing is known to be wrong."""
-    @property
-    def kept(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Up to 100 entries that are kept although the source no longer provides them."""
-    source_evacuated: builtins.bool
+    source_evacuated: _builtins.bool
     """Whether the source is evacuated."""
+    @_builtins.property
+    def kept(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Up to 100 entries that are kept although the source no longer provides them."""
+
     def __init__(
         self,
         *,
-        state: global___CopyStatus.State.ValueType = ...,
-        age_ms: builtins.int | None = ...,
-        error: builtins.str = ...,
-        kept: collections.abc.Iterable[builtins.str] | None = ...,
-        source_evacuated: builtins.bool = ...,
+        state: Global___CopyStatus.State.ValueType = ...,
+        age_ms: _builtins.int | None = ...,
+        error: _builtins.str = ...,
+        kept: _abc.Iterable[_builtins.str] | None = ...,
+        source_evacuated: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_age_ms", b"_age_ms", "age_ms", b"age_ms"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_age_ms", b"_age_ms", "age_ms", b"age_ms", "error", b"error", "kept", b"kept", "source_evacuated", b"source_evacuated", "state", b"state"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_age_ms", b"_age_ms"]) -> typing_extensions.Literal["age_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_age_ms", b"_age_ms", "age_ms", b"age_ms"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_age_ms", b"_age_ms", "age_ms", b"age_ms", "error", b"error", "kept", b"kept", "source_evacuated", b"source_evacuated", "state", b"state"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__age_ms: _TypeAlias = _typing.Literal["age_ms"]  # noqa: Y015
+    _WhichOneofArgType__age_ms: _TypeAlias = _typing.Literal["_age_ms", b"_age_ms"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__age_ms) -> _WhichOneofReturnType__age_ms | None: ...
 
-global___CopyStatus = CopyStatus
+Global___CopyStatus: _TypeAlias = CopyStatus  # noqa: Y015
 
-@typing_extensions.final
-class FailoverStatus(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class FailoverStatus(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    TARGETS_FIELD_NUMBER: builtins.int
-    ACTIVE_FIELD_NUMBER: builtins.int
-    PROBLEMS_FIELD_NUMBER: builtins.int
-    NOT_EVACUATED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    service: builtins.str
-    @property
-    def targets(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def active(self) -> store_client.v1.discovery_pb2.ServiceFailover:
-        """Absent while callers stay with the local instances."""
-    @property
-    def problems(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The targets that can never be used, and why."""
-    not_evacuated: builtins.bool
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
+    ACTIVE_FIELD_NUMBER: _builtins.int
+    PROBLEMS_FIELD_NUMBER: _builtins.int
+    NOT_EVACUATED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    service: _builtins.str
+    not_evacuated: _builtins.bool
     """The region is evacuated, but callers still get local instances, because no fresh region has healthy ones."""
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def active(self) -> _discovery_pb2.ServiceFailover:
+        """Absent while callers stay with the local instances."""
+
+    @_builtins.property
+    def problems(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The targets that can never be used, and why."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        service: builtins.str = ...,
-        targets: collections.abc.Iterable[builtins.str] | None = ...,
-        active: store_client.v1.discovery_pb2.ServiceFailover | None = ...,
-        problems: collections.abc.Iterable[builtins.str] | None = ...,
-        not_evacuated: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        targets: _abc.Iterable[_builtins.str] | None = ...,
+        active: _discovery_pb2.ServiceFailover | None = ...,
+        problems: _abc.Iterable[_builtins.str] | None = ...,
+        not_evacuated: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["active", b"active"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["active", b"active", "namespace", b"namespace", "not_evacuated", b"not_evacuated", "problems", b"problems", "service", b"service", "targets", b"targets"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["active", b"active"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["active", b"active", "namespace", b"namespace", "not_evacuated", b"not_evacuated", "problems", b"problems", "service", b"service", "targets", b"targets"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___FailoverStatus = FailoverStatus
+Global___FailoverStatus: _TypeAlias = FailoverStatus  # noqa: Y015
 
-@typing_extensions.final
-class SetLinkRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetLinkRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    LINK_FIELD_NUMBER: builtins.int
-    ACCEPT_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    NAMESPACES_FIELD_NUMBER: builtins.int
-    @property
-    def link(self) -> global___RegionLink:
-        """If it has no endpoints, the link must exist, and keeps its settings."""
-    accept: builtins.bool
+    LINK_FIELD_NUMBER: _builtins.int
+    ACCEPT_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    NAMESPACES_FIELD_NUMBER: _builtins.int
+    accept: _builtins.bool
     """Pins the history that the source has now, and makes the copies equal to the source, even if that deletes entries. It
     ends their pauses. If `link.history` is set, the source must still have it.
     """
-    dry_run: builtins.bool
+    dry_run: _builtins.bool
     """Only returns the history and the differences."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """With `accept`, as in RegionImportRequest."""
-    @property
-    def namespaces(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def link(self) -> Global___RegionLink:
+        """If it has no endpoints, the link must exist, and keeps its settings."""
+
+    @_builtins.property
+    def namespaces(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With `accept`: only the imports of these namespaces; empty means all. If the history has changed, the others stay stopped."""
+
     def __init__(
         self,
         *,
-        link: global___RegionLink | None = ...,
-        accept: builtins.bool = ...,
-        dry_run: builtins.bool = ...,
-        override_reason: builtins.str = ...,
-        namespaces: collections.abc.Iterable[builtins.str] | None = ...,
+        link: Global___RegionLink | None = ...,
+        accept: _builtins.bool = ...,
+        dry_run: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
+        namespaces: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["link", b"link"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["accept", b"accept", "dry_run", b"dry_run", "link", b"link", "namespaces", b"namespaces", "override_reason", b"override_reason"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["link", b"link"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept", b"accept", "dry_run", b"dry_run", "link", b"link", "namespaces", b"namespaces", "override_reason", b"override_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SetLinkRequest = SetLinkRequest
+Global___SetLinkRequest: _TypeAlias = SetLinkRequest  # noqa: Y015
 
-@typing_extensions.final
-class SetLinkResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SetLinkResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    HISTORY_CHANGED_FIELD_NUMBER: builtins.int
-    DIFFERENCES_FIELD_NUMBER: builtins.int
-    HISTORY_FIELD_NUMBER: builtins.int
-    NAMESPACES_FIELD_NUMBER: builtins.int
-    PROBLEMS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    history_changed: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    HISTORY_CHANGED_FIELD_NUMBER: _builtins.int
+    DIFFERENCES_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    NAMESPACES_FIELD_NUMBER: _builtins.int
+    PROBLEMS_FIELD_NUMBER: _builtins.int
+    history_changed: _builtins.bool
     """Whether the source has another history than the link had pinned."""
-    @property
-    def differences(self) -> global___CopyDifferences:
-        """With `accept` or `dry_run`."""
-    history: builtins.str
+    history: _builtins.str
     """The history that the source has."""
-    @property
-    def namespaces(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def differences(self) -> Global___CopyDifferences:
+        """With `accept` or `dry_run`."""
+
+    @_builtins.property
+    def namespaces(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The namespaces that the differences cover."""
-    @property
-    def problems(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def problems(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The imports that could not be compared, and why. They are treated like those that the request did not name."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        history_changed: builtins.bool = ...,
-        differences: global___CopyDifferences | None = ...,
-        history: builtins.str = ...,
-        namespaces: collections.abc.Iterable[builtins.str] | None = ...,
-        problems: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        history_changed: _builtins.bool = ...,
+        differences: Global___CopyDifferences | None = ...,
+        history: _builtins.str = ...,
+        namespaces: _abc.Iterable[_builtins.str] | None = ...,
+        problems: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header", "history", b"history", "history_changed", b"history_changed", "namespaces", b"namespaces", "problems", b"problems"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["differences", b"differences", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["differences", b"differences", "header", b"header", "history", b"history", "history_changed", b"history_changed", "namespaces", b"namespaces", "problems", b"problems"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SetLinkResponse = SetLinkResponse
+Global___SetLinkResponse: _TypeAlias = SetLinkResponse  # noqa: Y015
 
-@typing_extensions.final
-class CopyDifferences(google.protobuf.message.Message):
+@_typing.final
+class CopyDifferences(_message.Message):
     """What a copy would change. Each list names up to 1,000 entries and schemas, as "NAMESPACE: GROUP/NAME" and "NAMESPACE: schema GROUP/"."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REPLACED_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    REPLACEMENTS_FIELD_NUMBER: builtins.int
-    DELETIONS_FIELD_NUMBER: builtins.int
-    CREATIONS_FIELD_NUMBER: builtins.int
-    WITHHELD_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    EMPTIED_SERVICES_FIELD_NUMBER: builtins.int
-    @property
-    def replaced(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def deleted(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    replacements: builtins.int
-    deletions: builtins.int
-    creations: builtins.int
-    withheld: builtins.int
+    REPLACED_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    REPLACEMENTS_FIELD_NUMBER: _builtins.int
+    DELETIONS_FIELD_NUMBER: _builtins.int
+    CREATIONS_FIELD_NUMBER: _builtins.int
+    WITHHELD_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    EMPTIED_SERVICES_FIELD_NUMBER: _builtins.int
+    replacements: _builtins.int
+    deletions: _builtins.int
+    creations: _builtins.int
+    withheld: _builtins.int
     """The secrets of the source that are not copied."""
-    services: builtins.int
+    services: _builtins.int
     """The selected services and instances of the source."""
-    instances: builtins.int
-    emptied_services: builtins.int
+    instances: _builtins.int
+    emptied_services: _builtins.int
     """The services whose copy has instances, and loses all of them."""
+    @_builtins.property
+    def replaced(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def deleted(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        replaced: collections.abc.Iterable[builtins.str] | None = ...,
-        deleted: collections.abc.Iterable[builtins.str] | None = ...,
-        replacements: builtins.int = ...,
-        deletions: builtins.int = ...,
-        creations: builtins.int = ...,
-        withheld: builtins.int = ...,
-        services: builtins.int = ...,
-        instances: builtins.int = ...,
-        emptied_services: builtins.int = ...,
+        replaced: _abc.Iterable[_builtins.str] | None = ...,
+        deleted: _abc.Iterable[_builtins.str] | None = ...,
+        replacements: _builtins.int = ...,
+        deletions: _builtins.int = ...,
+        creations: _builtins.int = ...,
+        withheld: _builtins.int = ...,
+        services: _builtins.int = ...,
+        instances: _builtins.int = ...,
+        emptied_services: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["creations", b"creations", "deleted", b"deleted", "deletions", b"deletions", "emptied_services", b"emptied_services", "instances", b"instances", "replaced", b"replaced", "replacements", b"replacements", "services", b"services", "withheld", b"withheld"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["creations", b"creations", "deleted", b"deleted", "deletions", b"deletions", "emptied_services", b"emptied_services", "instances", b"instances", "replaced", b"replaced", "replacements", b"replacements", "services", b"services", "withheld", b"withheld"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___CopyDifferences = CopyDifferences
+Global___CopyDifferences: _TypeAlias = CopyDifferences  # noqa: Y015
 
-@typing_extensions.final
-class RemoveLinkRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RemoveLinkRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REGION_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    region: builtins.str
-    dry_run: builtins.bool
+    REGION_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    dry_run: _builtins.bool
     """Only checks that the link can be removed."""
     def __init__(
         self,
         *,
-        region: builtins.str = ...,
-        dry_run: builtins.bool = ...,
+        region: _builtins.str = ...,
+        dry_run: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["dry_run", b"dry_run", "region", b"region"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "region", b"region"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RemoveLinkRequest = RemoveLinkRequest
+Global___RemoveLinkRequest: _TypeAlias = RemoveLinkRequest  # noqa: Y015
 
-@typing_extensions.final
-class RemoveLinkResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RemoveLinkResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RemoveLinkResponse = RemoveLinkResponse
+Global___RemoveLinkResponse: _TypeAlias = RemoveLinkResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionImportRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionImportRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    SELECTION_FIELD_NUMBER: builtins.int
-    REPLACE_FIELD_NUMBER: builtins.int
-    DRY_RUN_FIELD_NUMBER: builtins.int
-    OVERRIDE_REASON_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
+    REPLACE_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace, in both clusters; empty means "default"."""
-    region: builtins.str
-    @property
-    def selection(self) -> global___RegionSelection: ...
-    replace: builtins.bool
+    region: _builtins.str
+    replace: _builtins.bool
     """Allows groups that have local entries. Those are replaced, or deleted if the source lacks them."""
-    dry_run: builtins.bool
+    dry_run: _builtins.bool
     """Only checks the request, and returns the differences."""
-    override_reason: builtins.str
+    override_reason: _builtins.str
     """Lets the first copy pass this cluster's approval rules, which needs the action OVERRIDE. Later versions pass only if they were
     reviewed at their home.
     """
+    @_builtins.property
+    def selection(self) -> Global___RegionSelection: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        region: builtins.str = ...,
-        selection: global___RegionSelection | None = ...,
-        replace: builtins.bool = ...,
-        dry_run: builtins.bool = ...,
-        override_reason: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        region: _builtins.str = ...,
+        selection: Global___RegionSelection | None = ...,
+        replace: _builtins.bool = ...,
+        dry_run: _builtins.bool = ...,
+        override_reason: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["selection", b"selection"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["dry_run", b"dry_run", "namespace", b"namespace", "override_reason", b"override_reason", "region", b"region", "replace", b"replace", "selection", b"selection"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "namespace", b"namespace", "override_reason", b"override_reason", "region", b"region", "replace", b"replace", "selection", b"selection"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionImportRequest = RegionImportRequest
+Global___RegionImportRequest: _TypeAlias = RegionImportRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegionImportResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionImportResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    DIFFERENCES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def differences(self) -> global___CopyDifferences: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    DIFFERENCES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def differences(self) -> Global___CopyDifferences: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        differences: global___CopyDifferences | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        differences: Global___CopyDifferences | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["differences", b"differences", "header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["differences", b"differences", "header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["differences", b"differences", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionImportResponse = RegionImportResponse
+Global___RegionImportResponse: _TypeAlias = RegionImportResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionDetachRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionDetachRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    SELECTION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    region: builtins.str
-    @property
-    def selection(self) -> global___RegionSelection:
+    region: _builtins.str
+    @_builtins.property
+    def selection(self) -> Global___RegionSelection:
         """As the import has them. `secret_groups` is ignored."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        region: builtins.str = ...,
-        selection: global___RegionSelection | None = ...,
+        namespace: _builtins.str = ...,
+        region: _builtins.str = ...,
+        selection: Global___RegionSelection | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["selection", b"selection"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "region", b"region", "selection", b"selection"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "region", b"region", "selection", b"selection"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionDetachRequest = RegionDetachRequest
+Global___RegionDetachRequest: _TypeAlias = RegionDetachRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegionDetachResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionDetachResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionDetachResponse = RegionDetachResponse
+Global___RegionDetachResponse: _TypeAlias = RegionDetachResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionPauseRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionPauseRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    ALL_NAMESPACES_FIELD_NUMBER: builtins.int
-    PAUSED_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    ALL_NAMESPACES_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    region: builtins.str
-    all_namespaces: builtins.bool
-    paused: builtins.bool
+    region: _builtins.str
+    all_namespaces: _builtins.bool
+    paused: _builtins.bool
     """False continues."""
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        region: builtins.str = ...,
-        all_namespaces: builtins.bool = ...,
-        paused: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        region: _builtins.str = ...,
+        all_namespaces: _builtins.bool = ...,
+        paused: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["all_namespaces", b"all_namespaces", "namespace", b"namespace", "paused", b"paused", "region", b"region"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_namespaces", b"all_namespaces", "namespace", b"namespace", "paused", b"paused", "region", b"region"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionPauseRequest = RegionPauseRequest
+Global___RegionPauseRequest: _TypeAlias = RegionPauseRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegionPauseResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionPauseResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    NAMESPACES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def namespaces(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    NAMESPACES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def namespaces(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The namespaces that import groups from the region, and now have the requested state."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        namespaces: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        namespaces: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "namespaces", b"namespaces"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "namespaces", b"namespaces"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionPauseResponse = RegionPauseResponse
+Global___RegionPauseResponse: _TypeAlias = RegionPauseResponse  # noqa: Y015
 
-@typing_extensions.final
-class EvacuateRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class EvacuateRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    EVACUATED_FIELD_NUMBER: builtins.int
-    evacuated: builtins.bool
+    EVACUATED_FIELD_NUMBER: _builtins.int
+    evacuated: _builtins.bool
     """False ends the evacuation."""
     def __init__(
         self,
         *,
-        evacuated: builtins.bool = ...,
+        evacuated: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["evacuated", b"evacuated"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuated", b"evacuated"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___EvacuateRequest = EvacuateRequest
+Global___EvacuateRequest: _TypeAlias = EvacuateRequest  # noqa: Y015
 
-@typing_extensions.final
-class EvacuateResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class EvacuateResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___EvacuateResponse = EvacuateResponse
+Global___EvacuateResponse: _TypeAlias = EvacuateResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionDescribeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionDescribeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SELECTION_FIELD_NUMBER: builtins.int
-    CHECK_ONLY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
+    CHECK_ONLY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def selection(self) -> global___RegionSelection: ...
-    check_only: builtins.bool
+    check_only: _builtins.bool
     """Only checks the caller's permissions for the selection. The response has no field but its header."""
+    @_builtins.property
+    def selection(self) -> Global___RegionSelection: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        selection: global___RegionSelection | None = ...,
-        check_only: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        selection: Global___RegionSelection | None = ...,
+        check_only: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["selection", b"selection"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["check_only", b"check_only", "namespace", b"namespace", "selection", b"selection"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["check_only", b"check_only", "namespace", b"namespace", "selection", b"selection"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionDescribeRequest = RegionDescribeRequest
+Global___RegionDescribeRequest: _TypeAlias = RegionDescribeRequest  # noqa: Y015
 
-@typing_extensions.final
-class RegionDescribeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionDescribeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    HISTORY_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    INSTANCE_BYTES_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    SCHEMAS_FIELD_NUMBER: builtins.int
-    POPULATED_SERVICES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    region: builtins.str
-    history: builtins.str
-    services: builtins.int
-    instances: builtins.int
-    instance_bytes: builtins.int
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigEntry]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    INSTANCE_BYTES_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    SCHEMAS_FIELD_NUMBER: _builtins.int
+    POPULATED_SERVICES_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    history: _builtins.str
+    services: _builtins.int
+    instances: _builtins.int
+    instance_bytes: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[_config_pb2.ConfigEntry]:
         """The newest versions, with only their key, checksum, size and `secret`."""
-    @property
-    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownCopy]: ...
-    @property
-    def populated_services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___KnownCopy]: ...
+    @_builtins.property
+    def populated_services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The selected services that have instances."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        region: builtins.str = ...,
-        history: builtins.str = ...,
-        services: builtins.int = ...,
-        instances: builtins.int = ...,
-        instance_bytes: builtins.int = ...,
-        entries: collections.abc.Iterable[store_client.v1.config_pb2.ConfigEntry] | None = ...,
-        schemas: collections.abc.Iterable[global___KnownCopy] | None = ...,
-        populated_services: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        region: _builtins.str = ...,
+        history: _builtins.str = ...,
+        services: _builtins.int = ...,
+        instances: _builtins.int = ...,
+        instance_bytes: _builtins.int = ...,
+        entries: _abc.Iterable[_config_pb2.ConfigEntry] | None = ...,
+        schemas: _abc.Iterable[Global___KnownCopy] | None = ...,
+        populated_services: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "populated_services", b"populated_services", "region", b"region", "schemas", b"schemas", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "populated_services", b"populated_services", "region", b"region", "schemas", b"schemas", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionDescribeResponse = RegionDescribeResponse
+Global___RegionDescribeResponse: _TypeAlias = RegionDescribeResponse  # noqa: Y015
 
-@typing_extensions.final
-class RegionExportRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionExportRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    HISTORY_FIELD_NUMBER: builtins.int
-    SELECTION_FIELD_NUMBER: builtins.int
-    SEEN_REVISION_FIELD_NUMBER: builtins.int
-    KNOWN_FIELD_NUMBER: builtins.int
-    MORE_KNOWN_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
+    SEEN_REVISION_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    MORE_KNOWN_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """These four fields are the same in all requests of a stream. The selection has either services or groups."""
-    region: builtins.str
-    history: builtins.str
-    @property
-    def selection(self) -> global___RegionSelection: ...
-    seen_revision: builtins.int
+    region: _builtins.str
+    history: _builtins.str
+    seen_revision: _builtins.int
     """The highest revision of the source that the copy has seen. The call fails with LINK_FAILED and the detail `went_back` if the
     source is behind it, or behind a known version.
     """
-    @property
-    def known(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___KnownCopy]:
-        """What the copy has, in the first requests of a stream; at most 4,000 in each."""
-    more_known: builtins.bool
+    more_known: _builtins.bool
     """The next request has more of `known`."""
+    @_builtins.property
+    def selection(self) -> Global___RegionSelection: ...
+    @_builtins.property
+    def known(self) -> _containers.RepeatedCompositeFieldContainer[Global___KnownCopy]:
+        """What the copy has, in the first requests of a stream; at most 4,000 in each."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        region: builtins.str = ...,
-        history: builtins.str = ...,
-        selection: global___RegionSelection | None = ...,
-        seen_revision: builtins.int = ...,
-        known: collections.abc.Iterable[global___KnownCopy] | None = ...,
-        more_known: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        region: _builtins.str = ...,
+        history: _builtins.str = ...,
+        selection: Global___RegionSelection | None = ...,
+        seen_revision: _builtins.int = ...,
+        known: _abc.Iterable[Global___KnownCopy] | None = ...,
+        more_known: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["selection", b"selection"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["history", b"history", "known", b"known", "more_known", b"more_known", "namespace", b"namespace", "region", b"region", "seen_revision", b"seen_revision", "selection", b"selection"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["history", b"history", "known", b"known", "more_known", b"more_known", "namespace", b"namespace", "region", b"region", "seen_revision", b"seen_revision", "selection", b"selection"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionExportRequest = RegionExportRequest
+Global___RegionExportRequest: _TypeAlias = RegionExportRequest  # noqa: Y015
 
-@typing_extensions.final
-class KnownCopy(google.protobuf.message.Message):
+@_typing.final
+class KnownCopy(_message.Message):
     """A service, an entry or a schema that a copy has."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    PUBLISHED_AT_MS_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    PUBLISHED_AT_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """SERVICE, GROUP/NAME, or GROUP/ for the schema of a group."""
-    schema: builtins.bool
-    version: builtins.int
+    schema: _builtins.bool
+    version: _builtins.int
     """The source's revision of an entry's version, or a checksum of a service or a schema; 0 if unknown."""
-    published_at_ms: builtins.int
+    published_at_ms: _builtins.int
     """When the source published that version. It tells apart the versions that a source on an old disk gives the same revision."""
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        schema: builtins.bool = ...,
-        version: builtins.int = ...,
-        published_at_ms: builtins.int = ...,
+        name: _builtins.str = ...,
+        schema: _builtins.bool = ...,
+        version: _builtins.int = ...,
+        published_at_ms: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["name", b"name", "published_at_ms", b"published_at_ms", "schema", b"schema", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "published_at_ms", b"published_at_ms", "schema", b"schema", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___KnownCopy = KnownCopy
+Global___KnownCopy: _TypeAlias = KnownCopy  # noqa: Y015
 
-@typing_extensions.final
-class RegionExportResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class RegionExportResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    EVACUATED_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    ENTRIES_FIELD_NUMBER: builtins.int
-    ABSENT_FIELD_NUMBER: builtins.int
-    SCHEMAS_FIELD_NUMBER: builtins.int
-    REVIEWED_GROUPS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    EVACUATED_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    ABSENT_FIELD_NUMBER: _builtins.int
+    SCHEMAS_FIELD_NUMBER: _builtins.int
+    REVIEWED_GROUPS_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """The round continues."""
-    evacuated: builtins.bool
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ServiceCopyChange]: ...
-    @property
-    def entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigEntry]:
+    evacuated: _builtins.bool
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def services(self) -> _containers.RepeatedCompositeFieldContainer[Global___ServiceCopyChange]: ...
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[_config_pb2.ConfigEntry]:
         """Newest versions, which may be deletions. A secret that was not selected has only its key, and is `masked`."""
-    @property
-    def absent(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigKey]:
+
+    @_builtins.property
+    def absent(self) -> _containers.RepeatedCompositeFieldContainer[_config_pb2.ConfigKey]:
         """Known entries of which the source has no trace. That is not a deletion."""
-    @property
-    def schemas(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigSchema]:
+
+    @_builtins.property
+    def schemas(self) -> _containers.RepeatedCompositeFieldContainer[_config_pb2.ConfigSchema]:
         """An empty schema was detached."""
-    @property
-    def reviewed_groups(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def reviewed_groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With `schemas`: the groups whose changes need approval at the source."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        more: builtins.bool = ...,
-        evacuated: builtins.bool = ...,
-        services: collections.abc.Iterable[global___ServiceCopyChange] | None = ...,
-        entries: collections.abc.Iterable[store_client.v1.config_pb2.ConfigEntry] | None = ...,
-        absent: collections.abc.Iterable[store_client.v1.config_pb2.ConfigKey] | None = ...,
-        schemas: collections.abc.Iterable[store_client.v1.config_pb2.ConfigSchema] | None = ...,
-        reviewed_groups: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        more: _builtins.bool = ...,
+        evacuated: _builtins.bool = ...,
+        services: _abc.Iterable[Global___ServiceCopyChange] | None = ...,
+        entries: _abc.Iterable[_config_pb2.ConfigEntry] | None = ...,
+        absent: _abc.Iterable[_config_pb2.ConfigKey] | None = ...,
+        schemas: _abc.Iterable[_config_pb2.ConfigSchema] | None = ...,
+        reviewed_groups: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["absent", b"absent", "entries", b"entries", "evacuated", b"evacuated", "header", b"header", "more", b"more", "reviewed_groups", b"reviewed_groups", "schemas", b"schemas", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["absent", b"absent", "entries", b"entries", "evacuated", b"evacuated", "header", b"header", "more", b"more", "reviewed_groups", b"reviewed_groups", "schemas", b"schemas", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___RegionExportResponse = RegionExportResponse
+Global___RegionExportResponse: _TypeAlias = RegionExportResponse  # noqa: Y015
 
-@typing_extensions.final
-class ServiceCopyChange(google.protobuf.message.Message):
+@_typing.final
+class ServiceCopyChange(_message.Message):
     """A change of one service, or a part of it."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    REMOVED_FIELD_NUMBER: builtins.int
-    WHOLE_FIELD_NUMBER: builtins.int
-    CONTINUES_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    @property
-    def instances(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.discovery_pb2.Instance]:
-        """As the copy stores them: persistent, with the region in front of the node, and with one check whose initial status is theirs."""
-    @property
-    def removed(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.discovery_pb2.InstanceRef]: ...
-    whole: builtins.bool
+    SERVICE_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    REMOVED_FIELD_NUMBER: _builtins.int
+    WHOLE_FIELD_NUMBER: _builtins.int
+    CONTINUES_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    whole: _builtins.bool
     """This part and those that continue it list all instances."""
-    continues: builtins.bool
+    continues: _builtins.bool
     """The next part continues this one."""
-    deleted: builtins.bool
+    deleted: _builtins.bool
     """The service was deleted."""
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedCompositeFieldContainer[_discovery_pb2.Instance]:
+        """As the copy stores them: persistent, with the region in front of the node, and with one check whose initial status is theirs."""
+
+    @_builtins.property
+    def removed(self) -> _containers.RepeatedCompositeFieldContainer[_discovery_pb2.InstanceRef]: ...
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        instances: collections.abc.Iterable[store_client.v1.discovery_pb2.Instance] | None = ...,
-        removed: collections.abc.Iterable[store_client.v1.discovery_pb2.InstanceRef] | None = ...,
-        whole: builtins.bool = ...,
-        continues: builtins.bool = ...,
-        deleted: builtins.bool = ...,
+        service: _builtins.str = ...,
+        instances: _abc.Iterable[_discovery_pb2.Instance] | None = ...,
+        removed: _abc.Iterable[_discovery_pb2.InstanceRef] | None = ...,
+        whole: _builtins.bool = ...,
+        continues: _builtins.bool = ...,
+        deleted: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["continues", b"continues", "deleted", b"deleted", "instances", b"instances", "removed", b"removed", "service", b"service", "whole", b"whole"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["continues", b"continues", "deleted", b"deleted", "instances", b"instances", "removed", b"removed", "service", b"service", "whole", b"whole"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ServiceCopyChange = ServiceCopyChange
+Global___ServiceCopyChange: _TypeAlias = ServiceCopyChange  # noqa: Y015

@@ -7,65 +7,60 @@ services and configuration groups from other clusters, its sources, and stores t
 A link says how to reach a source. An import selects what one namespace copies over a link. A cluster exports only its own
 data, so copies never loop. Region names are 1 to 63 characters of a-z, 0-9, '-' and '_'.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.regions_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import regions_pb2 as _regions_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class RegionsStub:
     """Status needs READ on CLUSTER, and the methods that change something need MANAGE on CLUSTER. Repeating one of those is safe."""
 
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Status: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RegionStatusRequest,
-        store_client.v1.regions_pb2.RegionStatusResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> RegionsAsyncStub: ...
+    Status: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionStatusRequest, _regions_pb2.RegionStatusResponse]
     """Returns the links, the age of each import, and the services that fail over. The leader responds if it can be reached."""
-    SetLink: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.SetLinkRequest,
-        store_client.v1.regions_pb2.SetLinkResponse,
-    ]
+    SetLink: _grpc.UnaryUnaryMultiCallable[_regions_pb2.SetLinkRequest, _regions_pb2.SetLinkResponse]
     """Adds or changes a link, after the member has reached its source. Fails with FAILED_PRECONDITION/LINK_FAILED if that is
     this cluster, an older version, another region, or has another history than the link has pinned.
     """
-    RemoveLink: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RemoveLinkRequest,
-        store_client.v1.regions_pb2.RemoveLinkResponse,
-    ]
+    RemoveLink: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RemoveLinkRequest, _regions_pb2.RemoveLinkResponse]
     """Removes a link with its imports and copied services. Fails with LINK_FAILED while it imports a group; detach that first."""
-    Import: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RegionImportRequest,
-        store_client.v1.regions_pb2.RegionImportResponse,
-    ]
+    Import: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionImportRequest, _regions_pb2.RegionImportResponse]
     """Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards."""
-    Detach: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RegionDetachRequest,
-        store_client.v1.regions_pb2.RegionDetachResponse,
-    ]
+    Detach: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionDetachRequest, _regions_pb2.RegionDetachResponse]
     """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
     The copies of the services are deleted.
     """
-    Pause: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RegionPauseRequest,
-        store_client.v1.regions_pb2.RegionPauseResponse,
-    ]
+    Pause: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionPauseRequest, _regions_pb2.RegionPauseResponse]
     """Stops or continues the copying of configuration. Services are still copied."""
-    Evacuate: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.EvacuateRequest,
-        store_client.v1.regions_pb2.EvacuateResponse,
-    ]
+    Evacuate: _grpc.UnaryUnaryMultiCallable[_regions_pb2.EvacuateRequest, _regions_pb2.EvacuateResponse]
     """Starts or ends the evacuation of this region: all services with a failover policy move to their targets, and other regions
     avoid this one.
     """
-    Describe: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.regions_pb2.RegionDescribeRequest,
-        store_client.v1.regions_pb2.RegionDescribeResponse,
-    ]
+    Describe: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionDescribeRequest, _regions_pb2.RegionDescribeResponse]
     """Called by other clusters: identifies this one, and sizes a selection. It needs the permissions of Export."""
-    Export: grpc.StreamStreamMultiCallable[
-        store_client.v1.regions_pb2.RegionExportRequest,
-        store_client.v1.regions_pb2.RegionExportResponse,
-    ]
+    Export: _grpc.StreamStreamMultiCallable[_regions_pb2.RegionExportRequest, _regions_pb2.RegionExportResponse]
     """Called by other clusters: sends the differences between a selection and its copy. It needs READ on the whole selection,
     and REVEAL on its secret groups.
 
@@ -74,77 +69,121 @@ class RegionsStub:
     differs, the response waits for a change, for up to 2 s.
     """
 
-class RegionsServicer(metaclass=abc.ABCMeta):
+@_typing.type_check_only
+class RegionsAsyncStub(RegionsStub):
     """Status needs READ on CLUSTER, and the methods that change something need MANAGE on CLUSTER. Repeating one of those is safe."""
 
-    @abc.abstractmethod
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Status: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionStatusRequest, _regions_pb2.RegionStatusResponse]  # type: ignore[assignment]
+    """Returns the links, the age of each import, and the services that fail over. The leader responds if it can be reached."""
+    SetLink: _aio.UnaryUnaryMultiCallable[_regions_pb2.SetLinkRequest, _regions_pb2.SetLinkResponse]  # type: ignore[assignment]
+    """Adds or changes a link, after the member has reached its source. Fails with FAILED_PRECONDITION/LINK_FAILED if that is
+    this cluster, an older version, another region, or has another history than the link has pinned.
+    """
+    RemoveLink: _aio.UnaryUnaryMultiCallable[_regions_pb2.RemoveLinkRequest, _regions_pb2.RemoveLinkResponse]  # type: ignore[assignment]
+    """Removes a link with its imports and copied services. Fails with LINK_FAILED while it imports a group; detach that first."""
+    Import: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionImportRequest, _regions_pb2.RegionImportResponse]  # type: ignore[assignment]
+    """Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards."""
+    Detach: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionDetachRequest, _regions_pb2.RegionDetachResponse]  # type: ignore[assignment]
+    """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
+    The copies of the services are deleted.
+    """
+    Pause: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionPauseRequest, _regions_pb2.RegionPauseResponse]  # type: ignore[assignment]
+    """Stops or continues the copying of configuration. Services are still copied."""
+    Evacuate: _aio.UnaryUnaryMultiCallable[_regions_pb2.EvacuateRequest, _regions_pb2.EvacuateResponse]  # type: ignore[assignment]
+    """Starts or ends the evacuation of this region: all services with a failover policy move to their targets, and other regions
+    avoid this one.
+    """
+    Describe: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionDescribeRequest, _regions_pb2.RegionDescribeResponse]  # type: ignore[assignment]
+    """Called by other clusters: identifies this one, and sizes a selection. It needs the permissions of Export."""
+    Export: _aio.StreamStreamMultiCallable[_regions_pb2.RegionExportRequest, _regions_pb2.RegionExportResponse]  # type: ignore[assignment]
+    """Called by other clusters: sends the differences between a selection and its copy. It needs READ on the whole selection,
+    and REVEAL on its secret groups.
+
+    Each request gets one response, after a linearizable read. A round is a series of responses up to one without `more`. After
+    applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
+    differs, the response waits for a change, for up to 2 s.
+    """
+
+class RegionsServicer(metaclass=_abc_1.ABCMeta):
+    """Status needs READ on CLUSTER, and the methods that change something need MANAGE on CLUSTER. Repeating one of those is safe."""
+
+    @_abc_1.abstractmethod
     def Status(
         self,
-        request: store_client.v1.regions_pb2.RegionStatusRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RegionStatusResponse:
+        request: _regions_pb2.RegionStatusRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionStatusResponse, _abc.Awaitable[_regions_pb2.RegionStatusResponse]]:
         """Returns the links, the age of each import, and the services that fail over. The leader responds if it can be reached."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def SetLink(
         self,
-        request: store_client.v1.regions_pb2.SetLinkRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.SetLinkResponse:
+        request: _regions_pb2.SetLinkRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.SetLinkResponse, _abc.Awaitable[_regions_pb2.SetLinkResponse]]:
         """Adds or changes a link, after the member has reached its source. Fails with FAILED_PRECONDITION/LINK_FAILED if that is
         this cluster, an older version, another region, or has another history than the link has pinned.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def RemoveLink(
         self,
-        request: store_client.v1.regions_pb2.RemoveLinkRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RemoveLinkResponse:
+        request: _regions_pb2.RemoveLinkRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RemoveLinkResponse, _abc.Awaitable[_regions_pb2.RemoveLinkResponse]]:
         """Removes a link with its imports and copied services. Fails with LINK_FAILED while it imports a group; detach that first."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Import(
         self,
-        request: store_client.v1.regions_pb2.RegionImportRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RegionImportResponse:
+        request: _regions_pb2.RegionImportRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionImportResponse, _abc.Awaitable[_regions_pb2.RegionImportResponse]]:
         """Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Detach(
         self,
-        request: store_client.v1.regions_pb2.RegionDetachRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RegionDetachResponse:
+        request: _regions_pb2.RegionDetachRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionDetachResponse, _abc.Awaitable[_regions_pb2.RegionDetachResponse]]:
         """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
         The copies of the services are deleted.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Pause(
         self,
-        request: store_client.v1.regions_pb2.RegionPauseRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RegionPauseResponse:
+        request: _regions_pb2.RegionPauseRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionPauseResponse, _abc.Awaitable[_regions_pb2.RegionPauseResponse]]:
         """Stops or continues the copying of configuration. Services are still copied."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Evacuate(
         self,
-        request: store_client.v1.regions_pb2.EvacuateRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.EvacuateResponse:
+        request: _regions_pb2.EvacuateRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.EvacuateResponse, _abc.Awaitable[_regions_pb2.EvacuateResponse]]:
         """Starts or ends the evacuation of this region: all services with a failover policy move to their targets, and other regions
         avoid this one.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Describe(
         self,
-        request: store_client.v1.regions_pb2.RegionDescribeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.regions_pb2.RegionDescribeResponse:
+        request: _regions_pb2.RegionDescribeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionDescribeResponse, _abc.Awaitable[_regions_pb2.RegionDescribeResponse]]:
         """Called by other clusters: identifies this one, and sizes a selection. It needs the permissions of Export."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Export(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.regions_pb2.RegionExportRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.regions_pb2.RegionExportResponse]:
+        request_iterator: _MaybeAsyncIterator[_regions_pb2.RegionExportRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_regions_pb2.RegionExportResponse], _abc.AsyncIterator[_regions_pb2.RegionExportResponse]]:
         """Called by other clusters: sends the differences between a selection and its copy. It needs READ on the whole selection,
         and REVEAL on its secret groups.
 
@@ -153,4 +192,4 @@ class RegionsServicer(metaclass=abc.ABCMeta):
         differs, the response waits for a change, for up to 2 s.
         """
 
-def add_RegionsServicer_to_server(servicer: RegionsServicer, server: grpc.Server) -> None: ...
+def add_RegionsServicer_to_server(servicer: RegionsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -7,236 +7,263 @@ A rule covers a group of configuration entries or a whole namespace. There, the 
 PERMISSION_DENIED/APPROVAL_REQUIRED. A writer submits the same message as a change request instead, and a second
 principal approves or rejects it.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
-import store_client.v1.config_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import config_pb2 as _config_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class ReviewRule(google.protobuf.message.Message):
+@_typing.final
+class ReviewRule(_message.Message):
     """An approval rule."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    SET_AT_MS_FIELD_NUMBER: builtins.int
-    WITH_REFERENCES_FIELD_NUMBER: builtins.int
-    WITHOUT_IMPORTS_FIELD_NUMBER: builtins.int
-    group: builtins.str
+    GROUP_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    SET_AT_MS_FIELD_NUMBER: _builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: _builtins.int
+    WITHOUT_IMPORTS_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
     """Empty: the whole namespace."""
-    principal: builtins.str
+    principal: _builtins.str
     """The principal that set the rule; empty means "anonymous"."""
-    set_at_ms: builtins.int
+    set_at_ms: _builtins.int
     """By the leader's clock, in ms since 1970."""
-    with_references: builtins.bool
+    with_references: _builtins.bool
     """Whether the rule also covers every entry that the group refers to, directly or through other entries."""
-    without_imports: builtins.bool
+    without_imports: _builtins.bool
     """Whether the rule leaves out the entries that the group imports, because its principal may not manage the namespace."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        principal: builtins.str = ...,
-        set_at_ms: builtins.int = ...,
-        with_references: builtins.bool = ...,
-        without_imports: builtins.bool = ...,
+        group: _builtins.str = ...,
+        principal: _builtins.str = ...,
+        set_at_ms: _builtins.int = ...,
+        with_references: _builtins.bool = ...,
+        without_imports: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms", "with_references", b"with_references", "without_imports", b"without_imports"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "principal", b"principal", "set_at_ms", b"set_at_ms", "with_references", b"with_references", "without_imports", b"without_imports"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewRule = ReviewRule
+Global___ReviewRule: _TypeAlias = ReviewRule  # noqa: Y015
 
-@typing_extensions.final
-class ReviewRuleRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewRuleRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    GROUP_FIELD_NUMBER: builtins.int
-    WITH_REFERENCES_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    group: builtins.str
+    group: _builtins.str
     """Empty: the whole namespace."""
-    with_references: builtins.bool
+    with_references: _builtins.bool
     """For SetRule: extend the rule to every entry that the group refers to, which needs MANAGE on the whole namespace.
     False leaves an existing rule as it is.
     """
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        group: builtins.str = ...,
-        with_references: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        group: _builtins.str = ...,
+        with_references: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "group", b"group", "namespace", b"namespace", "operation", b"operation", "with_references", b"with_references"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "group", b"group", "namespace", b"namespace", "operation", b"operation", "with_references", b"with_references"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ReviewRuleRequest = ReviewRuleRequest
+Global___ReviewRuleRequest: _TypeAlias = ReviewRuleRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewRuleResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewRuleResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    WITH_REFERENCES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The ways in which the entries can still change without approval."""
-    with_references: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    WITH_REFERENCES_FIELD_NUMBER: _builtins.int
+    with_references: _builtins.bool
     """Whether the rule that was set covers references. A server that does not know them ignores the request's field."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The ways in which the entries can still change without approval."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
-        with_references: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+        with_references: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "warnings", b"warnings", "with_references", b"with_references"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "warnings", b"warnings", "with_references", b"with_references"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewRuleResponse = ReviewRuleResponse
+Global___ReviewRuleResponse: _TypeAlias = ReviewRuleResponse  # noqa: Y015
 
-@typing_extensions.final
-class ReviewListRulesRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewListRulesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewListRulesRequest = ReviewListRulesRequest
+Global___ReviewListRulesRequest: _TypeAlias = ReviewListRulesRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewListRulesResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewListRulesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RULES_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def rules(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ReviewRule]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def rules(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReviewRule]:
         """Sorted by group."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Warns if there are rules while access control is not enforced."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        rules: collections.abc.Iterable[global___ReviewRule] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        rules: _abc.Iterable[Global___ReviewRule] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "rules", b"rules", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "rules", b"rules", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewListRulesResponse = ReviewListRulesResponse
+Global___ReviewListRulesResponse: _TypeAlias = ReviewListRulesResponse  # noqa: Y015
 
-@typing_extensions.final
-class ReviewChange(google.protobuf.message.Message):
+@_typing.final
+class ReviewChange(_message.Message):
     """A write of store.v1.Config. Its `operation` is ignored, and its `namespace` must be empty or that of the change
     request. It cannot be a dry run or an override.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PUBLISH_FIELD_NUMBER: builtins.int
-    ROLLBACK_FIELD_NUMBER: builtins.int
-    DELETE_FIELD_NUMBER: builtins.int
-    START_GRAY_FIELD_NUMBER: builtins.int
-    PROMOTE_GRAY_FIELD_NUMBER: builtins.int
-    SET_SCHEMA_FIELD_NUMBER: builtins.int
-    DELETE_SCHEMA_FIELD_NUMBER: builtins.int
-    SET_RETENTION_FIELD_NUMBER: builtins.int
-    PURGE_FIELD_NUMBER: builtins.int
-    APPLY_FIELD_NUMBER: builtins.int
-    @property
-    def publish(self) -> store_client.v1.config_pb2.ConfigPublishRequest: ...
-    @property
-    def rollback(self) -> store_client.v1.config_pb2.ConfigRollbackRequest: ...
-    @property
-    def delete(self) -> store_client.v1.config_pb2.ConfigDeleteRequest: ...
-    @property
-    def start_gray(self) -> store_client.v1.config_pb2.ConfigStartGrayRequest: ...
-    @property
-    def promote_gray(self) -> store_client.v1.config_pb2.ConfigEndGrayRequest: ...
-    @property
-    def set_schema(self) -> store_client.v1.config_pb2.ConfigSetSchemaRequest: ...
-    @property
-    def delete_schema(self) -> store_client.v1.config_pb2.ConfigDeleteSchemaRequest: ...
-    @property
-    def set_retention(self) -> store_client.v1.config_pb2.ConfigSetRetentionRequest: ...
-    @property
-    def purge(self) -> store_client.v1.config_pb2.ConfigPurgeRequest: ...
-    @property
-    def apply(self) -> store_client.v1.config_pb2.ConfigApplyRequest:
+    PUBLISH_FIELD_NUMBER: _builtins.int
+    ROLLBACK_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    START_GRAY_FIELD_NUMBER: _builtins.int
+    PROMOTE_GRAY_FIELD_NUMBER: _builtins.int
+    SET_SCHEMA_FIELD_NUMBER: _builtins.int
+    DELETE_SCHEMA_FIELD_NUMBER: _builtins.int
+    SET_RETENTION_FIELD_NUMBER: _builtins.int
+    PURGE_FIELD_NUMBER: _builtins.int
+    APPLY_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def publish(self) -> _config_pb2.ConfigPublishRequest: ...
+    @_builtins.property
+    def rollback(self) -> _config_pb2.ConfigRollbackRequest: ...
+    @_builtins.property
+    def delete(self) -> _config_pb2.ConfigDeleteRequest: ...
+    @_builtins.property
+    def start_gray(self) -> _config_pb2.ConfigStartGrayRequest: ...
+    @_builtins.property
+    def promote_gray(self) -> _config_pb2.ConfigEndGrayRequest: ...
+    @_builtins.property
+    def set_schema(self) -> _config_pb2.ConfigSetSchemaRequest: ...
+    @_builtins.property
+    def delete_schema(self) -> _config_pb2.ConfigDeleteSchemaRequest: ...
+    @_builtins.property
+    def set_retention(self) -> _config_pb2.ConfigSetRetentionRequest: ...
+    @_builtins.property
+    def purge(self) -> _config_pb2.ConfigPurgeRequest: ...
+    @_builtins.property
+    def apply(self) -> _config_pb2.ConfigApplyRequest:
         """Needs feature level 13."""
+
     def __init__(
         self,
         *,
-        publish: store_client.v1.config_pb2.ConfigPublishRequest | None = ...,
-        rollback: store_client.v1.config_pb2.ConfigRollbackRequest | None = ...,
-        delete: store_client.v1.config_pb2.ConfigDeleteRequest | None = ...,
-        start_gray: store_client.v1.config_pb2.ConfigStartGrayRequest | None = ...,
-        promote_gray: store_client.v1.config_pb2.ConfigEndGrayRequest | None = ...,
-        set_schema: store_client.v1.config_pb2.ConfigSetSchemaRequest | None = ...,
-        delete_schema: store_client.v1.config_pb2.ConfigDeleteSchemaRequest | None = ...,
-        set_retention: store_client.v1.config_pb2.ConfigSetRetentionRequest | None = ...,
-        purge: store_client.v1.config_pb2.ConfigPurgeRequest | None = ...,
-        apply: store_client.v1.config_pb2.ConfigApplyRequest | None = ...,
+        publish: _config_pb2.ConfigPublishRequest | None = ...,
+        rollback: _config_pb2.ConfigRollbackRequest | None = ...,
+        delete: _config_pb2.ConfigDeleteRequest | None = ...,
+        start_gray: _config_pb2.ConfigStartGrayRequest | None = ...,
+        promote_gray: _config_pb2.ConfigEndGrayRequest | None = ...,
+        set_schema: _config_pb2.ConfigSetSchemaRequest | None = ...,
+        delete_schema: _config_pb2.ConfigDeleteSchemaRequest | None = ...,
+        set_retention: _config_pb2.ConfigSetRetentionRequest | None = ...,
+        purge: _config_pb2.ConfigPurgeRequest | None = ...,
+        apply: _config_pb2.ConfigApplyRequest | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["write", b"write"]) -> typing_extensions.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge", "apply"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_write: _TypeAlias = _typing.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge", "apply"]  # noqa: Y015
+    _WhichOneofArgType_write: _TypeAlias = _typing.Literal["write", b"write"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_write) -> _WhichOneofReturnType_write | None: ...
 
-global___ReviewChange = ReviewChange
+Global___ReviewChange: _TypeAlias = ReviewChange  # noqa: Y015
 
-@typing_extensions.final
-class ChangeRequest(google.protobuf.message.Message):
+@_typing.final
+class ChangeRequest(_message.Message):
     """A change request, without its content."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _State:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _StateEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[ChangeRequest._State.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _StateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ChangeRequest._State.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         STATE_UNSPECIFIED: ChangeRequest._State.ValueType  # 0
         """Not set."""
         STATE_OPEN: ChangeRequest._State.ValueType  # 1
@@ -260,369 +287,418 @@ class ChangeRequest(google.protobuf.message.Message):
     STATE_WITHDRAWN: ChangeRequest.State.ValueType  # 5
     """Rejected by its requester."""
 
-    ID_FIELD_NUMBER: builtins.int
-    STATE_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    TARGETS_FIELD_NUMBER: builtins.int
-    REQUESTER_FIELD_NUMBER: builtins.int
-    AUTHOR_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    SUBMITTED_AT_MS_FIELD_NUMBER: builtins.int
-    CLOSED_BY_FIELD_NUMBER: builtins.int
-    CLOSING_COMMENT_FIELD_NUMBER: builtins.int
-    CLOSED_AT_MS_FIELD_NUMBER: builtins.int
-    REQUESTER_NAME_FIELD_NUMBER: builtins.int
-    CLOSED_BY_NAME_FIELD_NUMBER: builtins.int
-    id: builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
+    REQUESTER_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    SUBMITTED_AT_MS_FIELD_NUMBER: _builtins.int
+    CLOSED_BY_FIELD_NUMBER: _builtins.int
+    CLOSING_COMMENT_FIELD_NUMBER: _builtins.int
+    CLOSED_AT_MS_FIELD_NUMBER: _builtins.int
+    REQUESTER_NAME_FIELD_NUMBER: _builtins.int
+    CLOSED_BY_NAME_FIELD_NUMBER: _builtins.int
+    id: _builtins.int
     """The requests of a namespace are numbered from 1."""
-    state: global___ChangeRequest.State.ValueType
-    kind: builtins.str
+    state: Global___ChangeRequest.State.ValueType
+    kind: _builtins.str
     """The name of the field of ReviewChange that was set, such as "publish". If one of the other writes would make the same
     change as `apply`, it is that write's name.
     """
-    @property
-    def targets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ReviewTarget]: ...
-    requester: builtins.str
+    requester: _builtins.str
     """The authenticated principal that submitted the request."""
-    author: builtins.str
+    author: _builtins.str
     """As given in the write."""
-    comment: builtins.str
-    submitted_at_ms: builtins.int
+    comment: _builtins.str
+    submitted_at_ms: _builtins.int
     """By the leader's clock, in ms since 1970."""
-    closed_by: builtins.str
+    closed_by: _builtins.str
     """The principal that closed the request, with its comment and the time."""
-    closing_comment: builtins.str
-    closed_at_ms: builtins.int
-    requester_name: builtins.str
+    closing_comment: _builtins.str
+    closed_at_ms: _builtins.int
+    requester_name: _builtins.str
     """The names that an identity provider gave `requester` and `closed_by`; otherwise empty. They are not unique."""
-    closed_by_name: builtins.str
+    closed_by_name: _builtins.str
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReviewTarget]: ...
     def __init__(
         self,
         *,
-        id: builtins.int = ...,
-        state: global___ChangeRequest.State.ValueType = ...,
-        kind: builtins.str = ...,
-        targets: collections.abc.Iterable[global___ReviewTarget] | None = ...,
-        requester: builtins.str = ...,
-        author: builtins.str = ...,
-        comment: builtins.str = ...,
-        submitted_at_ms: builtins.int = ...,
-        closed_by: builtins.str = ...,
-        closing_comment: builtins.str = ...,
-        closed_at_ms: builtins.int = ...,
-        requester_name: builtins.str = ...,
-        closed_by_name: builtins.str = ...,
+        id: _builtins.int = ...,
+        state: Global___ChangeRequest.State.ValueType = ...,
+        kind: _builtins.str = ...,
+        targets: _abc.Iterable[Global___ReviewTarget] | None = ...,
+        requester: _builtins.str = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        submitted_at_ms: _builtins.int = ...,
+        closed_by: _builtins.str = ...,
+        closing_comment: _builtins.str = ...,
+        closed_at_ms: _builtins.int = ...,
+        requester_name: _builtins.str = ...,
+        closed_by_name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["author", b"author", "closed_at_ms", b"closed_at_ms", "closed_by", b"closed_by", "closed_by_name", b"closed_by_name", "closing_comment", b"closing_comment", "comment", b"comment", "id", b"id", "kind", b"kind", "requester", b"requester", "requester_name", b"requester_name", "state", b"state", "submitted_at_ms", b"submitted_at_ms", "targets", b"targets"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "closed_at_ms", b"closed_at_ms", "closed_by", b"closed_by", "closed_by_name", b"closed_by_name", "closing_comment", b"closing_comment", "comment", b"comment", "id", b"id", "kind", b"kind", "requester", b"requester", "requester_name", b"requester_name", "state", b"state", "submitted_at_ms", b"submitted_at_ms", "targets", b"targets"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ChangeRequest = ChangeRequest
+Global___ChangeRequest: _TypeAlias = ChangeRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewTarget(google.protobuf.message.Message):
+@_typing.final
+class ReviewTarget(_message.Message):
     """An entry or a group that a request changes."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    GROUP_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    BASE_VERSION_FIELD_NUMBER: builtins.int
-    SCHEMA_FIELD_NUMBER: builtins.int
-    group: builtins.str
-    name: builtins.str
+    GROUP_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    BASE_VERSION_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    group: _builtins.str
+    name: _builtins.str
     """Empty for the schema or the retention of a whole group."""
-    base_version: builtins.int
+    base_version: _builtins.int
     """The newest version when the request was submitted; 0 if the entry did not exist, and for schemas and retention."""
-    schema: builtins.bool
+    schema: _builtins.bool
     """In a request that was submitted with `apply`: true if the target is the schema, and not the entry."""
     def __init__(
         self,
         *,
-        group: builtins.str = ...,
-        name: builtins.str = ...,
-        base_version: builtins.int = ...,
-        schema: builtins.bool = ...,
+        group: _builtins.str = ...,
+        name: _builtins.str = ...,
+        base_version: _builtins.int = ...,
+        schema: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["base_version", b"base_version", "group", b"group", "name", b"name", "schema", b"schema"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["base_version", b"base_version", "group", b"group", "name", b"name", "schema", b"schema"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewTarget = ReviewTarget
+Global___ReviewTarget: _TypeAlias = ReviewTarget  # noqa: Y015
 
-@typing_extensions.final
-class ReviewSubmitRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewSubmitRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    CHANGE_FIELD_NUMBER: builtins.int
-    REPLACE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    CHANGE_FIELD_NUMBER: _builtins.int
+    REPLACE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    @property
-    def change(self) -> global___ReviewChange: ...
-    replace: builtins.bool
+    replace: _builtins.bool
     """Withdraws the caller's open requests from earlier plans for the same entries or schemas, so that a pipeline can run
     many times. If one of them makes the same change and holds no secret, that request stays and is returned.
     """
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def change(self) -> Global___ReviewChange: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        change: global___ReviewChange | None = ...,
-        replace: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        change: Global___ReviewChange | None = ...,
+        replace: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "change", b"change", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "change", b"change", "namespace", b"namespace", "operation", b"operation", "replace", b"replace"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "change", b"change", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "change", b"change", "namespace", b"namespace", "operation", b"operation", "replace", b"replace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ReviewSubmitRequest = ReviewSubmitRequest
+Global___ReviewSubmitRequest: _TypeAlias = ReviewSubmitRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewSubmitResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewSubmitResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REQUEST_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    WITHDRAWN_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def request(self) -> global___ChangeRequest:
+    HEADER_FIELD_NUMBER: _builtins.int
+    REQUEST_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    WITHDRAWN_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def request(self) -> Global___ChangeRequest:
         """Absent if the write would change nothing."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """As in ReviewGetResponse."""
-    @property
-    def withdrawn(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.int]:
+
+    @_builtins.property
+    def withdrawn(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The ids of the requests that this one has replaced."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        request: global___ChangeRequest | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
-        withdrawn: collections.abc.Iterable[builtins.int] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        request: Global___ChangeRequest | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+        withdrawn: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_request", b"_request", "header", b"header", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_request", b"_request", "header", b"header", "request", b"request", "warnings", b"warnings", "withdrawn", b"withdrawn"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_request", b"_request"]) -> typing_extensions.Literal["request"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_request", b"_request", "header", b"header", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_request", b"_request", "header", b"header", "request", b"request", "warnings", b"warnings", "withdrawn", b"withdrawn"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__request: _TypeAlias = _typing.Literal["request"]  # noqa: Y015
+    _WhichOneofArgType__request: _TypeAlias = _typing.Literal["_request", b"_request"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__request) -> _WhichOneofReturnType__request | None: ...
 
-global___ReviewSubmitResponse = ReviewSubmitResponse
+Global___ReviewSubmitResponse: _TypeAlias = ReviewSubmitResponse  # noqa: Y015
 
-@typing_extensions.final
-class ReviewListRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewListRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    CLOSED_FIELD_NUMBER: builtins.int
-    BEFORE_ID_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    CLOSED_FIELD_NUMBER: _builtins.int
+    BEFORE_ID_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    closed: builtins.bool
+    closed: _builtins.bool
     """Also lists closed requests."""
-    before_id: builtins.int
+    before_id: _builtins.int
     """Only requests with a smaller id; 0 means from the newest."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of requests, 1 to 100; 0 means 100."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        closed: builtins.bool = ...,
-        before_id: builtins.int = ...,
-        limit: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        closed: _builtins.bool = ...,
+        before_id: _builtins.int = ...,
+        limit: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["before_id", b"before_id", "closed", b"closed", "limit", b"limit", "namespace", b"namespace", "read", b"read"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["before_id", b"before_id", "closed", b"closed", "limit", b"limit", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewListRequest = ReviewListRequest
+Global___ReviewListRequest: _TypeAlias = ReviewListRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewListResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewListResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REQUESTS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def requests(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ChangeRequest]: ...
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    REQUESTS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if older requests follow."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def requests(self) -> _containers.RepeatedCompositeFieldContainer[Global___ChangeRequest]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        requests: collections.abc.Iterable[global___ChangeRequest] | None = ...,
-        more: builtins.bool = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        requests: _abc.Iterable[Global___ChangeRequest] | None = ...,
+        more: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "more", b"more", "requests", b"requests"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "more", b"more", "requests", b"requests"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewListResponse = ReviewListResponse
+Global___ReviewListResponse: _TypeAlias = ReviewListResponse  # noqa: Y015
 
-@typing_extensions.final
-class ReviewGetRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewGetRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    REVEAL_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    REVEAL_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    id: builtins.int
-    reveal: builtins.bool
+    id: _builtins.int
+    reveal: _builtins.bool
     """Also returns the diffs of secret entries, which needs the action REVEAL and is audited."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        id: builtins.int = ...,
-        reveal: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        id: _builtins.int = ...,
+        reveal: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["id", b"id", "namespace", b"namespace", "read", b"read", "reveal", b"reveal"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "namespace", b"namespace", "read", b"read", "reveal", b"reveal"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewGetRequest = ReviewGetRequest
+Global___ReviewGetRequest: _TypeAlias = ReviewGetRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewGetResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewGetResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REQUEST_FIELD_NUMBER: builtins.int
-    DIFFS_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    CANNOT_APPROVE_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def request(self) -> global___ChangeRequest: ...
-    @property
-    def diffs(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ReviewDiff]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    REQUEST_FIELD_NUMBER: _builtins.int
+    DIFFS_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    CANNOT_APPROVE_FIELD_NUMBER: _builtins.int
+    cannot_approve: _builtins.str
+    """Why the caller cannot approve the request; empty if it can."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def request(self) -> Global___ChangeRequest: ...
+    @_builtins.property
+    def diffs(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReviewDiff]:
         """One for each target. Empty for a closed request, whose content is deleted."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """What the approver should know: protection that the change removes, and placeholders that refer to groups without a
         rule.
         """
-    cannot_approve: builtins.str
-    """Why the caller cannot approve the request; empty if it can."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        request: global___ChangeRequest | None = ...,
-        diffs: collections.abc.Iterable[global___ReviewDiff] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
-        cannot_approve: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        request: Global___ChangeRequest | None = ...,
+        diffs: _abc.Iterable[Global___ReviewDiff] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+        cannot_approve: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["cannot_approve", b"cannot_approve", "diffs", b"diffs", "header", b"header", "request", b"request", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cannot_approve", b"cannot_approve", "diffs", b"diffs", "header", b"header", "request", b"request", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewGetResponse = ReviewGetResponse
+Global___ReviewGetResponse: _TypeAlias = ReviewGetResponse  # noqa: Y015
 
-@typing_extensions.final
-class ReviewDiff(google.protobuf.message.Message):
+@_typing.final
+class ReviewDiff(_message.Message):
     """The effect of a request on one target."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    TARGET_FIELD_NUMBER: builtins.int
-    UNIFIED_FIELD_NUMBER: builtins.int
-    DETAILS_FIELD_NUMBER: builtins.int
-    MASKED_FIELD_NUMBER: builtins.int
-    target: builtins.str
+    TARGET_FIELD_NUMBER: _builtins.int
+    UNIFIED_FIELD_NUMBER: _builtins.int
+    DETAILS_FIELD_NUMBER: _builtins.int
+    MASKED_FIELD_NUMBER: _builtins.int
+    target: _builtins.str
     """GROUP/NAME, or GROUP."""
-    unified: builtins.str
+    unified: _builtins.str
     """The change of the content or the schema, in unified format; empty if it stays the same."""
-    @property
-    def details(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The other changes, such as those of labels or of a canary rule, one sentence each."""
-    masked: builtins.bool
+    masked: _builtins.bool
     """True if `unified` is withheld, because the entry is secret and `reveal` was not set."""
+    @_builtins.property
+    def details(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The other changes, such as those of labels or of a canary rule, one sentence each."""
+
     def __init__(
         self,
         *,
-        target: builtins.str = ...,
-        unified: builtins.str = ...,
-        details: collections.abc.Iterable[builtins.str] | None = ...,
-        masked: builtins.bool = ...,
+        target: _builtins.str = ...,
+        unified: _builtins.str = ...,
+        details: _abc.Iterable[_builtins.str] | None = ...,
+        masked: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["details", b"details", "masked", b"masked", "target", b"target", "unified", b"unified"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["details", b"details", "masked", b"masked", "target", b"target", "unified", b"unified"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewDiff = ReviewDiff
+Global___ReviewDiff: _TypeAlias = ReviewDiff  # noqa: Y015
 
-@typing_extensions.final
-class ReviewDecisionRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewDecisionRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    OPERATION_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    COMMENT_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def operation(self) -> store_client.v1.common_pb2.OperationId:
-        """Optional idempotency key that makes retries safe."""
-    id: builtins.int
-    comment: builtins.str
+    id: _builtins.int
+    comment: _builtins.str
     """At most 1024 characters."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        operation: store_client.v1.common_pb2.OperationId | None = ...,
-        id: builtins.int = ...,
-        comment: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        id: _builtins.int = ...,
+        comment: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "operation", b"operation"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_operation", b"_operation", "comment", b"comment", "id", b"id", "namespace", b"namespace", "operation", b"operation"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_operation", b"_operation"]) -> typing_extensions.Literal["operation"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "comment", b"comment", "id", b"id", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
-global___ReviewDecisionRequest = ReviewDecisionRequest
+Global___ReviewDecisionRequest: _TypeAlias = ReviewDecisionRequest  # noqa: Y015
 
-@typing_extensions.final
-class ReviewDecisionResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ReviewDecisionResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    REQUEST_FIELD_NUMBER: builtins.int
-    OUTCOMES_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def request(self) -> global___ChangeRequest: ...
-    @property
-    def outcomes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.config_pb2.ConfigOutcome]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    REQUEST_FIELD_NUMBER: _builtins.int
+    OUTCOMES_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def request(self) -> Global___ChangeRequest: ...
+    @_builtins.property
+    def outcomes(self) -> _containers.RepeatedCompositeFieldContainer[_config_pb2.ConfigOutcome]:
         """After an approval, the versions that the write has published, deleted or released as a canary."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """After an approval, the entries that the write has left with a broken reference."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        request: global___ChangeRequest | None = ...,
-        outcomes: collections.abc.Iterable[store_client.v1.config_pb2.ConfigOutcome] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        request: Global___ChangeRequest | None = ...,
+        outcomes: _abc.Iterable[_config_pb2.ConfigOutcome] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "outcomes", b"outcomes", "request", b"request", "warnings", b"warnings"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "request", b"request", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ReviewDecisionResponse = ReviewDecisionResponse
+Global___ReviewDecisionResponse: _TypeAlias = ReviewDecisionResponse  # noqa: Y015

@@ -7,121 +7,153 @@ A rule covers a group of configuration entries or a whole namespace. There, the 
 PERMISSION_DENIED/APPROVAL_REQUIRED. A writer submits the same message as a change request instead, and a second
 principal approves or rejects it.
 """
-import abc
-import grpc
-import store_client.v1.review_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import review_pb2 as _review_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class ReviewStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    SetRule: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewRuleRequest,
-        store_client.v1.review_pb2.ReviewRuleResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> ReviewAsyncStub: ...
+    SetRule: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]
     """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
-    DeleteRule: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewRuleRequest,
-        store_client.v1.review_pb2.ReviewRuleResponse,
-    ]
+    DeleteRule: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]
     """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
-    ListRules: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewListRulesRequest,
-        store_client.v1.review_pb2.ReviewListRulesResponse,
-    ]
+    ListRules: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]
     """Lists the rules that cover entries on which the caller has a permission."""
-    Submit: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewSubmitRequest,
-        store_client.v1.review_pb2.ReviewSubmitResponse,
-    ]
+    Submit: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewSubmitRequest, _review_pb2.ReviewSubmitResponse]
     """Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
     of the write and an authenticated caller, and has the errors of the write.
     """
-    List: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewListRequest,
-        store_client.v1.review_pb2.ReviewListResponse,
-    ]
+    List: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewListRequest, _review_pb2.ReviewListResponse]
     """Lists the caller's own change requests and those whose entries it may read, newest first."""
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewGetRequest,
-        store_client.v1.review_pb2.ReviewGetResponse,
-    ]
+    Get: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewGetRequest, _review_pb2.ReviewGetResponse]
     """Reads a change request with its diffs. Fails with NOT_FOUND/REQUEST_NOT_FOUND unless the caller may read its entries."""
-    Approve: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewDecisionRequest,
-        store_client.v1.review_pb2.ReviewDecisionResponse,
-    ]
+    Approve: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewDecisionRequest, _review_pb2.ReviewDecisionResponse]
     """Makes the requested write and closes the request, in one transaction. Needs the permissions of the write, and the
     actions READ and APPROVE. The requester cannot approve, and a token counts as the principal that created it.
 
     Errors: ABORTED/VERSION_CONFLICT if the request is stale; FAILED_PRECONDITION/REQUEST_CLOSED; those of the write.
     """
-    Reject: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.review_pb2.ReviewDecisionRequest,
-        store_client.v1.review_pb2.ReviewDecisionResponse,
-    ]
+    Reject: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewDecisionRequest, _review_pb2.ReviewDecisionResponse]
     """Closes a request without making its write. Needs the actions READ and APPROVE, unless the requester withdraws it."""
 
-class ReviewServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class ReviewAsyncStub(ReviewStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    SetRule: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]  # type: ignore[assignment]
+    """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
+    DeleteRule: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]  # type: ignore[assignment]
+    """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
+    ListRules: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]  # type: ignore[assignment]
+    """Lists the rules that cover entries on which the caller has a permission."""
+    Submit: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewSubmitRequest, _review_pb2.ReviewSubmitResponse]  # type: ignore[assignment]
+    """Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
+    of the write and an authenticated caller, and has the errors of the write.
+    """
+    List: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewListRequest, _review_pb2.ReviewListResponse]  # type: ignore[assignment]
+    """Lists the caller's own change requests and those whose entries it may read, newest first."""
+    Get: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewGetRequest, _review_pb2.ReviewGetResponse]  # type: ignore[assignment]
+    """Reads a change request with its diffs. Fails with NOT_FOUND/REQUEST_NOT_FOUND unless the caller may read its entries."""
+    Approve: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewDecisionRequest, _review_pb2.ReviewDecisionResponse]  # type: ignore[assignment]
+    """Makes the requested write and closes the request, in one transaction. Needs the permissions of the write, and the
+    actions READ and APPROVE. The requester cannot approve, and a token counts as the principal that created it.
+
+    Errors: ABORTED/VERSION_CONFLICT if the request is stale; FAILED_PRECONDITION/REQUEST_CLOSED; those of the write.
+    """
+    Reject: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewDecisionRequest, _review_pb2.ReviewDecisionResponse]  # type: ignore[assignment]
+    """Closes a request without making its write. Needs the actions READ and APPROVE, unless the requester withdraws it."""
+
+class ReviewServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def SetRule(
         self,
-        request: store_client.v1.review_pb2.ReviewRuleRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewRuleResponse:
+        request: _review_pb2.ReviewRuleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewRuleResponse, _abc.Awaitable[_review_pb2.ReviewRuleResponse]]:
         """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def DeleteRule(
         self,
-        request: store_client.v1.review_pb2.ReviewRuleRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewRuleResponse:
+        request: _review_pb2.ReviewRuleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewRuleResponse, _abc.Awaitable[_review_pb2.ReviewRuleResponse]]:
         """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def ListRules(
         self,
-        request: store_client.v1.review_pb2.ReviewListRulesRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewListRulesResponse:
+        request: _review_pb2.ReviewListRulesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewListRulesResponse, _abc.Awaitable[_review_pb2.ReviewListRulesResponse]]:
         """Lists the rules that cover entries on which the caller has a permission."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Submit(
         self,
-        request: store_client.v1.review_pb2.ReviewSubmitRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewSubmitResponse:
+        request: _review_pb2.ReviewSubmitRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewSubmitResponse, _abc.Awaitable[_review_pb2.ReviewSubmitResponse]]:
         """Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
         of the write and an authenticated caller, and has the errors of the write.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def List(
         self,
-        request: store_client.v1.review_pb2.ReviewListRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewListResponse:
+        request: _review_pb2.ReviewListRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewListResponse, _abc.Awaitable[_review_pb2.ReviewListResponse]]:
         """Lists the caller's own change requests and those whose entries it may read, newest first."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.review_pb2.ReviewGetRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewGetResponse:
+        request: _review_pb2.ReviewGetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewGetResponse, _abc.Awaitable[_review_pb2.ReviewGetResponse]]:
         """Reads a change request with its diffs. Fails with NOT_FOUND/REQUEST_NOT_FOUND unless the caller may read its entries."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Approve(
         self,
-        request: store_client.v1.review_pb2.ReviewDecisionRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewDecisionResponse:
+        request: _review_pb2.ReviewDecisionRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewDecisionResponse, _abc.Awaitable[_review_pb2.ReviewDecisionResponse]]:
         """Makes the requested write and closes the request, in one transaction. Needs the permissions of the write, and the
         actions READ and APPROVE. The requester cannot approve, and a token counts as the principal that created it.
 
         Errors: ABORTED/VERSION_CONFLICT if the request is stale; FAILED_PRECONDITION/REQUEST_CLOSED; those of the write.
         """
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Reject(
         self,
-        request: store_client.v1.review_pb2.ReviewDecisionRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.review_pb2.ReviewDecisionResponse:
+        request: _review_pb2.ReviewDecisionRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewDecisionResponse, _abc.Awaitable[_review_pb2.ReviewDecisionResponse]]:
         """Closes a request without making its write. Needs the actions READ and APPROVE, unless the requester withdraws it."""
 
-def add_ReviewServicer_to_server(servicer: ReviewServicer, server: grpc.Server) -> None: ...
+def add_ReviewServicer_to_server(servicer: ReviewServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

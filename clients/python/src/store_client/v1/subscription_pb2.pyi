@@ -5,173 +5,205 @@ The subscription service, which carries a client's subscriptions to services, tr
 one stream. A subscription needs a fraction of the memory of a stream, and a client that reconnects resumes all of
 its subscriptions with one message.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.message
-import store_client.v1.config_pb2
-import store_client.v1.discovery_pb2
-import store_client.v1.traffic_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from store_client.v1 import config_pb2 as _config_pb2
+from store_client.v1 import discovery_pb2 as _discovery_pb2
+from store_client.v1 import traffic_pb2 as _traffic_pb2
+import builtins as _builtins
 import sys
+import typing as _typing
 
-if sys.version_info >= (3, 8):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class SubscribeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SubscribeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    COMMANDS_FIELD_NUMBER: builtins.int
-    @property
-    def commands(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___SubscriptionCommand]:
+    COMMANDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def commands(self) -> _containers.RepeatedCompositeFieldContainer[Global___SubscriptionCommand]:
         """Executed in order; at most 10,000."""
+
     def __init__(
         self,
         *,
-        commands: collections.abc.Iterable[global___SubscriptionCommand] | None = ...,
+        commands: _abc.Iterable[Global___SubscriptionCommand] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["commands", b"commands"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["commands", b"commands"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SubscribeRequest = SubscribeRequest
+Global___SubscribeRequest: _TypeAlias = SubscribeRequest  # noqa: Y015
 
-@typing_extensions.final
-class SubscriptionCommand(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SubscriptionCommand(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ID_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    TRAFFIC_FIELD_NUMBER: builtins.int
-    CONFIG_FIELD_NUMBER: builtins.int
-    ACK_FIELD_NUMBER: builtins.int
-    CANCEL_FIELD_NUMBER: builtins.int
-    id: builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    TRAFFIC_FIELD_NUMBER: _builtins.int
+    CONFIG_FIELD_NUMBER: _builtins.int
+    ACK_FIELD_NUMBER: _builtins.int
+    CANCEL_FIELD_NUMBER: _builtins.int
+    id: _builtins.int
     """Identifies the subscription within the stream. The client chooses it, and should not use it again. Starting a
     subscription with an id that is in use fails the stream. Other commands for an unknown id are ignored, because the
     subscription may just have ended.
     """
-    @property
-    def services(self) -> store_client.v1.discovery_pb2.WatchServicesRequest:
-        """Starts a subscription like Discovery.WatchServices."""
-    @property
-    def traffic(self) -> store_client.v1.traffic_pb2.TrafficWatchRequest:
-        """Starts a subscription like Traffic.Watch."""
-    @property
-    def config(self) -> store_client.v1.config_pb2.ConfigSubscription:
-        """Starts a subscription like Config.Subscribe."""
-    @property
-    def ack(self) -> store_client.v1.config_pb2.ConfigAck:
-        """Acknowledges or rejects a version that a configuration subscription has delivered."""
-    cancel: builtins.bool
+    cancel: _builtins.bool
     """Ends the subscription, without a response; must be true. Updates that were already sent can still arrive."""
+    @_builtins.property
+    def services(self) -> _discovery_pb2.WatchServicesRequest:
+        """Starts a subscription like Discovery.WatchServices."""
+
+    @_builtins.property
+    def traffic(self) -> _traffic_pb2.TrafficWatchRequest:
+        """Starts a subscription like Traffic.Watch."""
+
+    @_builtins.property
+    def config(self) -> _config_pb2.ConfigSubscription:
+        """Starts a subscription like Config.Subscribe."""
+
+    @_builtins.property
+    def ack(self) -> _config_pb2.ConfigAck:
+        """Acknowledges or rejects a version that a configuration subscription has delivered."""
+
     def __init__(
         self,
         *,
-        id: builtins.int = ...,
-        services: store_client.v1.discovery_pb2.WatchServicesRequest | None = ...,
-        traffic: store_client.v1.traffic_pb2.TrafficWatchRequest | None = ...,
-        config: store_client.v1.config_pb2.ConfigSubscription | None = ...,
-        ack: store_client.v1.config_pb2.ConfigAck | None = ...,
-        cancel: builtins.bool = ...,
+        id: _builtins.int = ...,
+        services: _discovery_pb2.WatchServicesRequest | None = ...,
+        traffic: _traffic_pb2.TrafficWatchRequest | None = ...,
+        config: _config_pb2.ConfigSubscription | None = ...,
+        ack: _config_pb2.ConfigAck | None = ...,
+        cancel: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["ack", b"ack", "cancel", b"cancel", "command", b"command", "config", b"config", "services", b"services", "traffic", b"traffic"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ack", b"ack", "cancel", b"cancel", "command", b"command", "config", b"config", "id", b"id", "services", b"services", "traffic", b"traffic"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["command", b"command"]) -> typing_extensions.Literal["services", "traffic", "config", "ack", "cancel"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack", "cancel", b"cancel", "command", b"command", "config", b"config", "services", b"services", "traffic", b"traffic"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ack", b"ack", "cancel", b"cancel", "command", b"command", "config", b"config", "id", b"id", "services", b"services", "traffic", b"traffic"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_command: _TypeAlias = _typing.Literal["services", "traffic", "config", "ack", "cancel"]  # noqa: Y015
+    _WhichOneofArgType_command: _TypeAlias = _typing.Literal["command", b"command"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_command) -> _WhichOneofReturnType_command | None: ...
 
-global___SubscriptionCommand = SubscriptionCommand
+Global___SubscriptionCommand: _TypeAlias = SubscriptionCommand  # noqa: Y015
 
-@typing_extensions.final
-class SubscribeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SubscribeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    UPDATES_FIELD_NUMBER: builtins.int
-    @property
-    def updates(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___SubscriptionUpdate]: ...
+    UPDATES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def updates(self) -> _containers.RepeatedCompositeFieldContainer[Global___SubscriptionUpdate]: ...
     def __init__(
         self,
         *,
-        updates: collections.abc.Iterable[global___SubscriptionUpdate] | None = ...,
+        updates: _abc.Iterable[Global___SubscriptionUpdate] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["updates", b"updates"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["updates", b"updates"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SubscribeResponse = SubscribeResponse
+Global___SubscribeResponse: _TypeAlias = SubscribeResponse  # noqa: Y015
 
-@typing_extensions.final
-class SubscriptionUpdate(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class SubscriptionUpdate(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ID_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    TRAFFIC_FIELD_NUMBER: builtins.int
-    CONFIG_FIELD_NUMBER: builtins.int
-    ERROR_FIELD_NUMBER: builtins.int
-    id: builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    TRAFFIC_FIELD_NUMBER: _builtins.int
+    CONFIG_FIELD_NUMBER: _builtins.int
+    ERROR_FIELD_NUMBER: _builtins.int
+    id: _builtins.int
     """The id with which the subscription was started."""
-    @property
-    def services(self) -> store_client.v1.discovery_pb2.WatchServicesResponse: ...
-    @property
-    def traffic(self) -> store_client.v1.traffic_pb2.TrafficWatchResponse: ...
-    @property
-    def config(self) -> store_client.v1.config_pb2.ConfigSubscribeResponse: ...
-    @property
-    def error(self) -> global___SubscriptionError:
+    @_builtins.property
+    def services(self) -> _discovery_pb2.WatchServicesResponse: ...
+    @_builtins.property
+    def traffic(self) -> _traffic_pb2.TrafficWatchResponse: ...
+    @_builtins.property
+    def config(self) -> _config_pb2.ConfigSubscribeResponse: ...
+    @_builtins.property
+    def error(self) -> Global___SubscriptionError:
         """The subscription was refused or has failed. This is its last update."""
+
     def __init__(
         self,
         *,
-        id: builtins.int = ...,
-        services: store_client.v1.discovery_pb2.WatchServicesResponse | None = ...,
-        traffic: store_client.v1.traffic_pb2.TrafficWatchResponse | None = ...,
-        config: store_client.v1.config_pb2.ConfigSubscribeResponse | None = ...,
-        error: global___SubscriptionError | None = ...,
+        id: _builtins.int = ...,
+        services: _discovery_pb2.WatchServicesResponse | None = ...,
+        traffic: _traffic_pb2.TrafficWatchResponse | None = ...,
+        config: _config_pb2.ConfigSubscribeResponse | None = ...,
+        error: Global___SubscriptionError | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["config", b"config", "error", b"error", "services", b"services", "traffic", b"traffic", "update", b"update"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["config", b"config", "error", b"error", "id", b"id", "services", b"services", "traffic", b"traffic", "update", b"update"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["update", b"update"]) -> typing_extensions.Literal["services", "traffic", "config", "error"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["config", b"config", "error", b"error", "services", b"services", "traffic", b"traffic", "update", b"update"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["config", b"config", "error", b"error", "id", b"id", "services", b"services", "traffic", b"traffic", "update", b"update"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_update: _TypeAlias = _typing.Literal["services", "traffic", "config", "error"]  # noqa: Y015
+    _WhichOneofArgType_update: _TypeAlias = _typing.Literal["update", b"update"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_update) -> _WhichOneofReturnType_update | None: ...
 
-global___SubscriptionUpdate = SubscriptionUpdate
+Global___SubscriptionUpdate: _TypeAlias = SubscriptionUpdate  # noqa: Y015
 
-@typing_extensions.final
-class SubscriptionError(google.protobuf.message.Message):
+@_typing.final
+class SubscriptionError(_message.Message):
     """The contents of the gRPC status with which a method would have failed."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class MetadataEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class MetadataEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    REASON_FIELD_NUMBER: builtins.int
-    MESSAGE_FIELD_NUMBER: builtins.int
-    METADATA_FIELD_NUMBER: builtins.int
-    reason: builtins.str
+    REASON_FIELD_NUMBER: _builtins.int
+    MESSAGE_FIELD_NUMBER: _builtins.int
+    METADATA_FIELD_NUMBER: _builtins.int
+    reason: _builtins.str
     """One of the codes in docs/reference/errors.md, such as PERMISSION_DENIED."""
-    message: builtins.str
-    @property
-    def metadata(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
+    message: _builtins.str
+    @_builtins.property
+    def metadata(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
     def __init__(
         self,
         *,
-        reason: builtins.str = ...,
-        message: builtins.str = ...,
-        metadata: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
+        reason: _builtins.str = ...,
+        message: _builtins.str = ...,
+        metadata: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["message", b"message", "metadata", b"metadata", "reason", b"reason"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["message", b"message", "metadata", b"metadata", "reason", b"reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___SubscriptionError = SubscriptionError
+Global___SubscriptionError: _TypeAlias = SubscriptionError  # noqa: Y015

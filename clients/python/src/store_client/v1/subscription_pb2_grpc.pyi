@@ -5,17 +5,36 @@ The subscription service, which carries a client's subscriptions to services, tr
 one stream. A subscription needs a fraction of the memory of a stream, and a client that reconnects resumes all of
 its subscriptions with one message.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.subscription_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import subscription_pb2 as _subscription_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class SubscriptionsStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Subscribe: grpc.StreamStreamMultiCallable[
-        store_client.v1.subscription_pb2.SubscribeRequest,
-        store_client.v1.subscription_pb2.SubscribeResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> SubscriptionsAsyncStub: ...
+    Subscribe: _grpc.StreamStreamMultiCallable[_subscription_pb2.SubscribeRequest, _subscription_pb2.SubscribeResponse]
     """Multiplexes up to 10,000 subscriptions, of any namespaces. Each has the messages, guarantees, permissions and quota
     of the method that it stands for, and fails without affecting the others. Updates of different subscriptions are
     not ordered. After the client has sent its last request, the stream stays open until all subscriptions have ended.
@@ -24,13 +43,25 @@ class SubscriptionsStub:
     responds with UNIMPLEMENTED is older; call the three methods instead.
     """
 
-class SubscriptionsServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class SubscriptionsAsyncStub(SubscriptionsStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Subscribe: _aio.StreamStreamMultiCallable[_subscription_pb2.SubscribeRequest, _subscription_pb2.SubscribeResponse]  # type: ignore[assignment]
+    """Multiplexes up to 10,000 subscriptions, of any namespaces. Each has the messages, guarantees, permissions and quota
+    of the method that it stands for, and fails without affecting the others. Updates of different subscriptions are
+    not ordered. After the client has sent its last request, the stream stays open until all subscriptions have ended.
+
+    If the stream fails, open another one and start each subscription again, with its field `known`. A member that
+    responds with UNIMPLEMENTED is older; call the three methods instead.
+    """
+
+class SubscriptionsServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Subscribe(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.subscription_pb2.SubscribeRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.subscription_pb2.SubscribeResponse]:
+        request_iterator: _MaybeAsyncIterator[_subscription_pb2.SubscribeRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_subscription_pb2.SubscribeResponse], _abc.AsyncIterator[_subscription_pb2.SubscribeResponse]]:
         """Multiplexes up to 10,000 subscriptions, of any namespaces. Each has the messages, guarantees, permissions and quota
         of the method that it stands for, and fails without affecting the others. Updates of different subscriptions are
         not ordered. After the client has sent its last request, the stream stays open until all subscriptions have ended.
@@ -39,4 +70,4 @@ class SubscriptionsServicer(metaclass=abc.ABCMeta):
         responds with UNIMPLEMENTED is older; call the three methods instead.
         """
 
-def add_SubscriptionsServicer_to_server(servicer: SubscriptionsServicer, server: grpc.Server) -> None: ...
+def add_SubscriptionsServicer_to_server(servicer: SubscriptionsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -7,31 +7,32 @@ The traffic policy of a service is a YAML or JSON configuration entry (store.v1.
 with the service's name. It therefore has versions, diffs, rollbacks and canary releases like any entry. Entries in
 that group are validated on publication, through every API. This service returns policies in parsed form.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
-import store_client.v1.config_pb2
-import store_client.v1.discovery_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+from store_client.v1 import config_pb2 as _config_pb2
+from store_client.v1 import discovery_pb2 as _discovery_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _Enforcement:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _EnforcementEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_Enforcement.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _EnforcementEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Enforcement.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ENFORCEMENT_UNSPECIFIED: _Enforcement.ValueType  # 0
     ENFORCEMENT_ENFORCE: _Enforcement.ValueType  # 1
     ENFORCEMENT_OBSERVE: _Enforcement.ValueType  # 2
@@ -43,14 +44,14 @@ ENFORCEMENT_UNSPECIFIED: Enforcement.ValueType  # 0
 ENFORCEMENT_ENFORCE: Enforcement.ValueType  # 1
 ENFORCEMENT_OBSERVE: Enforcement.ValueType  # 2
 """No call is denied. Sidecars log and count the calls that the rules would deny."""
-global___Enforcement = Enforcement
+Global___Enforcement: _TypeAlias = Enforcement  # noqa: Y015
 
 class _Encryption:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _EncryptionEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_Encryption.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _EncryptionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Encryption.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ENCRYPTION_UNSPECIFIED: _Encryption.ValueType  # 0
     ENCRYPTION_PERMISSIVE: _Encryption.ValueType  # 1
     """Callers that have a certificate use TLS once every instance has a TLS port; other callers use plaintext. Use this
@@ -68,14 +69,14 @@ mode to migrate to MUTUAL.
 """
 ENCRYPTION_MUTUAL: Encryption.ValueType  # 2
 """All callers use TLS, and instances reject callers without a certificate."""
-global___Encryption = Encryption
+Global___Encryption: _TypeAlias = Encryption  # noqa: Y015
 
 class _TrafficSupport:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _TrafficSupportEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_TrafficSupport.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _TrafficSupportEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TrafficSupport.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     TRAFFIC_SUPPORT_UNSPECIFIED: _TrafficSupport.ValueType  # 0
     TRAFFIC_SUPPORT_NONE: _TrafficSupport.ValueType  # 1
     """It subscribes to the service's instances, but not to its policy."""
@@ -94,1250 +95,1450 @@ TRAFFIC_SUPPORT_DEFAULT_ROUTE: TrafficSupport.ValueType  # 2
 """It subscribes with `default_route_only`, as the Python and Go clients do."""
 TRAFFIC_SUPPORT_ROUTES: TrafficSupport.ValueType  # 3
 """It subscribes to the whole policy, as the Java client does."""
-global___TrafficSupport = TrafficSupport
+Global___TrafficSupport: _TypeAlias = TrafficSupport  # noqa: Y015
 
-@typing_extensions.final
-class TrafficPolicy(google.protobuf.message.Message):
+@_typing.final
+class TrafficPolicy(_message.Message):
     """The traffic policy of a service. Every part is optional."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    SUBSETS_FIELD_NUMBER: builtins.int
-    ROUTES_FIELD_NUMBER: builtins.int
-    RULES_FIELD_NUMBER: builtins.int
-    BALANCING_FIELD_NUMBER: builtins.int
-    HASH_HEADER_FIELD_NUMBER: builtins.int
-    BREAKER_FIELD_NUMBER: builtins.int
-    EJECTION_FIELD_NUMBER: builtins.int
-    FAILOVER_ZONES_FIELD_NUMBER: builtins.int
-    SLOW_START_MS_FIELD_NUMBER: builtins.int
-    TLS_FIELD_NUMBER: builtins.int
-    AUTHORIZATION_FIELD_NUMBER: builtins.int
-    HEALTH_PATHS_FIELD_NUMBER: builtins.int
-    CONNECTION_IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    KEEP_DOUBLE_SLASHES_FIELD_NUMBER: builtins.int
-    CONSENT_FIELD_NUMBER: builtins.int
-    service: builtins.str
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSETS_FIELD_NUMBER: _builtins.int
+    ROUTES_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
+    BALANCING_FIELD_NUMBER: _builtins.int
+    HASH_HEADER_FIELD_NUMBER: _builtins.int
+    BREAKER_FIELD_NUMBER: _builtins.int
+    EJECTION_FIELD_NUMBER: _builtins.int
+    FAILOVER_ZONES_FIELD_NUMBER: _builtins.int
+    SLOW_START_MS_FIELD_NUMBER: _builtins.int
+    TLS_FIELD_NUMBER: _builtins.int
+    AUTHORIZATION_FIELD_NUMBER: _builtins.int
+    HEALTH_PATHS_FIELD_NUMBER: _builtins.int
+    CONNECTION_IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    KEEP_DOUBLE_SLASHES_FIELD_NUMBER: _builtins.int
+    CONSENT_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
     """The registered name of the service."""
-    @property
-    def subsets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficSubset]:
-        """Named subsets of service instances, at most 64."""
-    @property
-    def routes(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficRoute]:
-        """At most 256 routes. The first matching route applies. A call that matches no route goes to all instances."""
-    @property
-    def rules(self) -> global___TrafficRules:
-        """Defaults for every route that does not override them."""
-    balancing: store_client.v1.discovery_pb2.Balancing.ValueType
+    balancing: _discovery_pb2.Balancing.ValueType
     """The load-balancing algorithm. BALANCING_UNSPECIFIED means that of the service policy (Discovery.SetPolicy)."""
-    hash_header: builtins.str
+    hash_header: _builtins.str
     """For BALANCING_CONSISTENT_HASH: the header whose value is the hash key."""
-    @property
-    def breaker(self) -> global___TrafficBreaker: ...
-    @property
-    def ejection(self) -> global___TrafficEjection: ...
-    @property
-    def failover_zones(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Zones to fail over to when the caller's own has too few healthy instances, in this order; then all others."""
-    slow_start_ms: builtins.int
+    slow_start_ms: _builtins.int
     """Slow start: a new instance reaches its full weight after this time, at most an hour; 0 means immediately."""
-    @property
-    def tls(self) -> global___TrafficTls:
-        """TLS between applications. Applied by xDS clients; see docs/guides/xds.md."""
-    @property
-    def authorization(self) -> global___TrafficAuthorization:
-        """Which callers the service's instances accept; absent means all. Applied by their sidecars and by gRPC servers that
-        use xDS; see docs/guides/sidecar.md.
-        """
-    @property
-    def health_paths(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Exact paths that any caller may GET without authorization, and through a sidecar without a certificate, so that
-        health checks keep working. At most 32.
-        """
-    connection_idle_timeout_ms: builtins.int
+    connection_idle_timeout_ms: _builtins.int
     """A proxy closes an HTTP connection to an instance after this time without a request; 0 means never. Absent means a
     second between a sidecar and its HTTP/1 application, and otherwise an hour.
     """
-    keep_double_slashes: builtins.bool
+    keep_double_slashes: _builtins.bool
     """The service's sidecars pass repeated slashes in a path on to the application. By default they are merged into one."""
-    @property
-    def consent(self) -> global___TrafficConsent:
+    @_builtins.property
+    def subsets(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficSubset]:
+        """Named subsets of service instances, at most 64."""
+
+    @_builtins.property
+    def routes(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficRoute]:
+        """At most 256 routes. The first matching route applies. A call that matches no route goes to all instances."""
+
+    @_builtins.property
+    def rules(self) -> Global___TrafficRules:
+        """Defaults for every route that does not override them."""
+
+    @_builtins.property
+    def breaker(self) -> Global___TrafficBreaker: ...
+    @_builtins.property
+    def ejection(self) -> Global___TrafficEjection: ...
+    @_builtins.property
+    def failover_zones(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Zones to fail over to when the caller's own has too few healthy instances, in this order; then all others."""
+
+    @_builtins.property
+    def tls(self) -> Global___TrafficTls:
+        """TLS between applications. Applied by xDS clients; see docs/guides/xds.md."""
+
+    @_builtins.property
+    def authorization(self) -> Global___TrafficAuthorization:
+        """Which callers the service's instances accept; absent means all. Applied by their sidecars and by gRPC servers that
+        use xDS; see docs/guides/sidecar.md.
+        """
+
+    @_builtins.property
+    def health_paths(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Exact paths that any caller may GET without authorization, and through a sidecar without a certificate, so that
+        health checks keep working. At most 32.
+        """
+
+    @_builtins.property
+    def consent(self) -> Global___TrafficConsent:
         """If set, only the listed policies and gateways route calls to this service, including those that are already
         published. Applied by the members; see docs/guides/teams.md.
         """
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        subsets: collections.abc.Iterable[global___TrafficSubset] | None = ...,
-        routes: collections.abc.Iterable[global___TrafficRoute] | None = ...,
-        rules: global___TrafficRules | None = ...,
-        balancing: store_client.v1.discovery_pb2.Balancing.ValueType = ...,
-        hash_header: builtins.str = ...,
-        breaker: global___TrafficBreaker | None = ...,
-        ejection: global___TrafficEjection | None = ...,
-        failover_zones: collections.abc.Iterable[builtins.str] | None = ...,
-        slow_start_ms: builtins.int = ...,
-        tls: global___TrafficTls | None = ...,
-        authorization: global___TrafficAuthorization | None = ...,
-        health_paths: collections.abc.Iterable[builtins.str] | None = ...,
-        connection_idle_timeout_ms: builtins.int | None = ...,
-        keep_double_slashes: builtins.bool = ...,
-        consent: global___TrafficConsent | None = ...,
+        service: _builtins.str = ...,
+        subsets: _abc.Iterable[Global___TrafficSubset] | None = ...,
+        routes: _abc.Iterable[Global___TrafficRoute] | None = ...,
+        rules: Global___TrafficRules | None = ...,
+        balancing: _discovery_pb2.Balancing.ValueType = ...,
+        hash_header: _builtins.str = ...,
+        breaker: Global___TrafficBreaker | None = ...,
+        ejection: Global___TrafficEjection | None = ...,
+        failover_zones: _abc.Iterable[_builtins.str] | None = ...,
+        slow_start_ms: _builtins.int = ...,
+        tls: Global___TrafficTls | None = ...,
+        authorization: Global___TrafficAuthorization | None = ...,
+        health_paths: _abc.Iterable[_builtins.str] | None = ...,
+        connection_idle_timeout_ms: _builtins.int | None = ...,
+        keep_double_slashes: _builtins.bool = ...,
+        consent: Global___TrafficConsent | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "rules", b"rules", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "balancing", b"balancing", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "failover_zones", b"failover_zones", "hash_header", b"hash_header", "health_paths", b"health_paths", "keep_double_slashes", b"keep_double_slashes", "routes", b"routes", "rules", b"rules", "service", b"service", "slow_start_ms", b"slow_start_ms", "subsets", b"subsets", "tls", b"tls"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms"]) -> typing_extensions.Literal["connection_idle_timeout_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "rules", b"rules", "tls", b"tls"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms", "authorization", b"authorization", "balancing", b"balancing", "breaker", b"breaker", "connection_idle_timeout_ms", b"connection_idle_timeout_ms", "consent", b"consent", "ejection", b"ejection", "failover_zones", b"failover_zones", "hash_header", b"hash_header", "health_paths", b"health_paths", "keep_double_slashes", b"keep_double_slashes", "routes", b"routes", "rules", b"rules", "service", b"service", "slow_start_ms", b"slow_start_ms", "subsets", b"subsets", "tls", b"tls"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__connection_idle_timeout_ms: _TypeAlias = _typing.Literal["connection_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__connection_idle_timeout_ms: _TypeAlias = _typing.Literal["_connection_idle_timeout_ms", b"_connection_idle_timeout_ms"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__connection_idle_timeout_ms) -> _WhichOneofReturnType__connection_idle_timeout_ms | None: ...
 
-global___TrafficPolicy = TrafficPolicy
+Global___TrafficPolicy: _TypeAlias = TrafficPolicy  # noqa: Y015
 
-@typing_extensions.final
-class TrafficConsent(google.protobuf.message.Message):
+@_typing.final
+class TrafficConsent(_message.Message):
     """The policies and gateways that may route calls to a service."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    FROM_FIELD_NUMBER: builtins.int
+    FROM_FIELD_NUMBER: _builtins.int
     def __init__(
         self,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["from", b"from"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficConsent = TrafficConsent
+Global___TrafficConsent: _TypeAlias = TrafficConsent  # noqa: Y015
 
-@typing_extensions.final
-class TrafficAuthorization(google.protobuf.message.Message):
+@_typing.final
+class TrafficAuthorization(_message.Message):
     """The callers that a service accepts. A call that no rule allows is denied."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MODE_FIELD_NUMBER: builtins.int
-    ALLOW_FIELD_NUMBER: builtins.int
-    mode: global___Enforcement.ValueType
+    MODE_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
+    mode: Global___Enforcement.ValueType
     """ENFORCEMENT_UNSPECIFIED means ENFORCEMENT_ENFORCE."""
-    @property
-    def allow(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficCallerRule]:
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficCallerRule]:
         """At most 256."""
+
     def __init__(
         self,
         *,
-        mode: global___Enforcement.ValueType = ...,
-        allow: collections.abc.Iterable[global___TrafficCallerRule] | None = ...,
+        mode: Global___Enforcement.ValueType = ...,
+        allow: _abc.Iterable[Global___TrafficCallerRule] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["allow", b"allow", "mode", b"mode"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allow", b"allow", "mode", b"mode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficAuthorization = TrafficAuthorization
+Global___TrafficAuthorization: _TypeAlias = TrafficAuthorization  # noqa: Y015
 
-@typing_extensions.final
-class TrafficCallerRule(google.protobuf.message.Message):
+@_typing.final
+class TrafficCallerRule(_message.Message):
     """Allows the calls that match an item of each list that is not empty."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    FROM_FIELD_NUMBER: builtins.int
-    METHODS_FIELD_NUMBER: builtins.int
-    PATHS_FIELD_NUMBER: builtins.int
-    @property
-    def methods(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    FROM_FIELD_NUMBER: _builtins.int
+    METHODS_FIELD_NUMBER: _builtins.int
+    PATHS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def methods(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """HTTP methods, such as GET."""
-    @property
-    def paths(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def paths(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Exact paths, or prefixes that end with "*", such as "/orders/*" or "/shop.Payments/*"."""
+
     def __init__(
         self,
         *,
-        methods: collections.abc.Iterable[builtins.str] | None = ...,
-        paths: collections.abc.Iterable[builtins.str] | None = ...,
+        methods: _abc.Iterable[_builtins.str] | None = ...,
+        paths: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["from", b"from", "methods", b"methods", "paths", b"paths"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from", "methods", b"methods", "paths", b"paths"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficCallerRule = TrafficCallerRule
+Global___TrafficCallerRule: _TypeAlias = TrafficCallerRule  # noqa: Y015
 
-@typing_extensions.final
-class TrafficTls(google.protobuf.message.Message):
+@_typing.final
+class TrafficTls(_message.Message):
     """Mutual TLS between the callers and the instances of a service."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MODE_FIELD_NUMBER: builtins.int
-    NAMES_FIELD_NUMBER: builtins.int
-    mode: global___Encryption.ValueType
-    @property
-    def names(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    MODE_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    mode: Global___Encryption.ValueType
+    @_builtins.property
+    def names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """An instance's certificate must have one of these names: host names, or URIs such as SPIFFE IDs. At most 32; empty
         means the name of the service.
         """
+
     def __init__(
         self,
         *,
-        mode: global___Encryption.ValueType = ...,
-        names: collections.abc.Iterable[builtins.str] | None = ...,
+        mode: Global___Encryption.ValueType = ...,
+        names: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["mode", b"mode", "names", b"names"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "names", b"names"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficTls = TrafficTls
+Global___TrafficTls: _TypeAlias = TrafficTls  # noqa: Y015
 
-@typing_extensions.final
-class TrafficSubset(google.protobuf.message.Message):
+@_typing.final
+class TrafficSubset(_message.Message):
     """A subset of a service's instances. An instance must match every field that is set."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class MetadataEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class MetadataEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAME_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    TAGS_FIELD_NUMBER: builtins.int
-    METADATA_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    TAGS_FIELD_NUMBER: _builtins.int
+    METADATA_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """1 to 63 characters of a-z 0-9 and -."""
-    version: builtins.str
-    @property
-    def tags(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    @property
-    def metadata(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
+    version: _builtins.str
+    @_builtins.property
+    def tags(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def metadata(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        version: builtins.str = ...,
-        tags: collections.abc.Iterable[builtins.str] | None = ...,
-        metadata: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
+        name: _builtins.str = ...,
+        version: _builtins.str = ...,
+        tags: _abc.Iterable[_builtins.str] | None = ...,
+        metadata: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["metadata", b"metadata", "name", b"name", "tags", b"tags", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["metadata", b"metadata", "name", b"name", "tags", b"tags", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficSubset = TrafficSubset
+Global___TrafficSubset: _TypeAlias = TrafficSubset  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRoute(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficRoute(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    MATCHES_FIELD_NUMBER: builtins.int
-    TARGETS_FIELD_NUMBER: builtins.int
-    REDIRECT_FIELD_NUMBER: builtins.int
-    REWRITE_FIELD_NUMBER: builtins.int
-    MIRROR_FIELD_NUMBER: builtins.int
-    REQUEST_HEADERS_FIELD_NUMBER: builtins.int
-    RESPONSE_HEADERS_FIELD_NUMBER: builtins.int
-    RULES_FIELD_NUMBER: builtins.int
-    name: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    MATCHES_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
+    REDIRECT_FIELD_NUMBER: _builtins.int
+    REWRITE_FIELD_NUMBER: _builtins.int
+    MIRROR_FIELD_NUMBER: _builtins.int
+    REQUEST_HEADERS_FIELD_NUMBER: _builtins.int
+    RESPONSE_HEADERS_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
     """A human-readable name, unique within the policy; at most 63 characters."""
-    @property
-    def matches(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficMatch]:
+    @_builtins.property
+    def matches(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficMatch]:
         """The route applies if any of these matches; an empty list matches every call. At most 32."""
-    @property
-    def targets(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficTarget]:
+
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficTarget]:
         """Weighted destinations, at most 32; empty means all instances of the service."""
-    @property
-    def redirect(self) -> global___TrafficRedirect:
+
+    @_builtins.property
+    def redirect(self) -> Global___TrafficRedirect:
         """Redirects the call instead of sending it to targets. For proxies only."""
-    @property
-    def rewrite(self) -> global___TrafficRewrite: ...
-    @property
-    def mirror(self) -> global___TrafficMirror:
+
+    @_builtins.property
+    def rewrite(self) -> Global___TrafficRewrite: ...
+    @_builtins.property
+    def mirror(self) -> Global___TrafficMirror:
         """Sends a copy of each call to a mirror, and discards the mirror's responses. For proxies only."""
-    @property
-    def request_headers(self) -> global___TrafficHeaders: ...
-    @property
-    def response_headers(self) -> global___TrafficHeaders: ...
-    @property
-    def rules(self) -> global___TrafficRules: ...
+
+    @_builtins.property
+    def request_headers(self) -> Global___TrafficHeaders: ...
+    @_builtins.property
+    def response_headers(self) -> Global___TrafficHeaders: ...
+    @_builtins.property
+    def rules(self) -> Global___TrafficRules: ...
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        matches: collections.abc.Iterable[global___TrafficMatch] | None = ...,
-        targets: collections.abc.Iterable[global___TrafficTarget] | None = ...,
-        redirect: global___TrafficRedirect | None = ...,
-        rewrite: global___TrafficRewrite | None = ...,
-        mirror: global___TrafficMirror | None = ...,
-        request_headers: global___TrafficHeaders | None = ...,
-        response_headers: global___TrafficHeaders | None = ...,
-        rules: global___TrafficRules | None = ...,
+        name: _builtins.str = ...,
+        matches: _abc.Iterable[Global___TrafficMatch] | None = ...,
+        targets: _abc.Iterable[Global___TrafficTarget] | None = ...,
+        redirect: Global___TrafficRedirect | None = ...,
+        rewrite: Global___TrafficRewrite | None = ...,
+        mirror: Global___TrafficMirror | None = ...,
+        request_headers: Global___TrafficHeaders | None = ...,
+        response_headers: Global___TrafficHeaders | None = ...,
+        rules: Global___TrafficRules | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["mirror", b"mirror", "redirect", b"redirect", "request_headers", b"request_headers", "response_headers", b"response_headers", "rewrite", b"rewrite", "rules", b"rules"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["matches", b"matches", "mirror", b"mirror", "name", b"name", "redirect", b"redirect", "request_headers", b"request_headers", "response_headers", b"response_headers", "rewrite", b"rewrite", "rules", b"rules", "targets", b"targets"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["mirror", b"mirror", "redirect", b"redirect", "request_headers", b"request_headers", "response_headers", b"response_headers", "rewrite", b"rewrite", "rules", b"rules"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["matches", b"matches", "mirror", b"mirror", "name", b"name", "redirect", b"redirect", "request_headers", b"request_headers", "response_headers", b"response_headers", "rewrite", b"rewrite", "rules", b"rules", "targets", b"targets"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficRoute = TrafficRoute
+Global___TrafficRoute: _TypeAlias = TrafficRoute  # noqa: Y015
 
-@typing_extensions.final
-class TrafficMatch(google.protobuf.message.Message):
+@_typing.final
+class TrafficMatch(_message.Message):
     """Conditions on a call. The call must match every field that is set."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PATH_FIELD_NUMBER: builtins.int
-    PATH_PREFIX_FIELD_NUMBER: builtins.int
-    PATH_REGEX_FIELD_NUMBER: builtins.int
-    METHODS_FIELD_NUMBER: builtins.int
-    HOSTS_FIELD_NUMBER: builtins.int
-    HEADERS_FIELD_NUMBER: builtins.int
-    QUERY_FIELD_NUMBER: builtins.int
-    path: builtins.str
+    PATH_FIELD_NUMBER: _builtins.int
+    PATH_PREFIX_FIELD_NUMBER: _builtins.int
+    PATH_REGEX_FIELD_NUMBER: _builtins.int
+    METHODS_FIELD_NUMBER: _builtins.int
+    HOSTS_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    QUERY_FIELD_NUMBER: _builtins.int
+    path: _builtins.str
     """At most one of path, path_prefix and path_regex may be set."""
-    path_prefix: builtins.str
-    path_regex: builtins.str
+    path_prefix: _builtins.str
+    path_regex: _builtins.str
     """An RE2 expression that must match the whole path."""
-    @property
-    def methods(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def methods(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """HTTP methods, such as GET."""
-    @property
-    def hosts(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def hosts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Host names, which may be wildcards such as "*.example.com"."""
-    @property
-    def headers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficValueMatch]: ...
-    @property
-    def query(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficValueMatch]: ...
+
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficValueMatch]: ...
+    @_builtins.property
+    def query(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficValueMatch]: ...
     def __init__(
         self,
         *,
-        path: builtins.str = ...,
-        path_prefix: builtins.str = ...,
-        path_regex: builtins.str = ...,
-        methods: collections.abc.Iterable[builtins.str] | None = ...,
-        hosts: collections.abc.Iterable[builtins.str] | None = ...,
-        headers: collections.abc.Iterable[global___TrafficValueMatch] | None = ...,
-        query: collections.abc.Iterable[global___TrafficValueMatch] | None = ...,
+        path: _builtins.str = ...,
+        path_prefix: _builtins.str = ...,
+        path_regex: _builtins.str = ...,
+        methods: _abc.Iterable[_builtins.str] | None = ...,
+        hosts: _abc.Iterable[_builtins.str] | None = ...,
+        headers: _abc.Iterable[Global___TrafficValueMatch] | None = ...,
+        query: _abc.Iterable[Global___TrafficValueMatch] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["headers", b"headers", "hosts", b"hosts", "methods", b"methods", "path", b"path", "path_prefix", b"path_prefix", "path_regex", b"path_regex", "query", b"query"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["headers", b"headers", "hosts", b"hosts", "methods", b"methods", "path", b"path", "path_prefix", b"path_prefix", "path_regex", b"path_regex", "query", b"query"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficMatch = TrafficMatch
+Global___TrafficMatch: _TypeAlias = TrafficMatch  # noqa: Y015
 
-@typing_extensions.final
-class TrafficValueMatch(google.protobuf.message.Message):
+@_typing.final
+class TrafficValueMatch(_message.Message):
     """A condition on a header or a query parameter."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAME_FIELD_NUMBER: builtins.int
-    EXACT_FIELD_NUMBER: builtins.int
-    PREFIX_FIELD_NUMBER: builtins.int
-    SUFFIX_FIELD_NUMBER: builtins.int
-    REGEX_FIELD_NUMBER: builtins.int
-    PRESENT_FIELD_NUMBER: builtins.int
-    INVERT_FIELD_NUMBER: builtins.int
-    name: builtins.str
-    exact: builtins.str
+    NAME_FIELD_NUMBER: _builtins.int
+    EXACT_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    SUFFIX_FIELD_NUMBER: _builtins.int
+    REGEX_FIELD_NUMBER: _builtins.int
+    PRESENT_FIELD_NUMBER: _builtins.int
+    INVERT_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    exact: _builtins.str
     """At most one of the following conditions may be set. If none is, the header or parameter must be present."""
-    prefix: builtins.str
-    suffix: builtins.str
-    regex: builtins.str
-    present: builtins.bool
-    invert: builtins.bool
+    prefix: _builtins.str
+    suffix: _builtins.str
+    regex: _builtins.str
+    present: _builtins.bool
+    invert: _builtins.bool
     """Negates the condition; for headers only. A missing header still matches no condition except `present`."""
     def __init__(
         self,
         *,
-        name: builtins.str = ...,
-        exact: builtins.str | None = ...,
-        prefix: builtins.str = ...,
-        suffix: builtins.str = ...,
-        regex: builtins.str = ...,
-        present: builtins.bool | None = ...,
-        invert: builtins.bool = ...,
+        name: _builtins.str = ...,
+        exact: _builtins.str | None = ...,
+        prefix: _builtins.str = ...,
+        suffix: _builtins.str = ...,
+        regex: _builtins.str = ...,
+        present: _builtins.bool | None = ...,
+        invert: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_exact", b"_exact", "_present", b"_present", "exact", b"exact", "present", b"present"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_exact", b"_exact", "_present", b"_present", "exact", b"exact", "invert", b"invert", "name", b"name", "prefix", b"prefix", "present", b"present", "regex", b"regex", "suffix", b"suffix"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_exact", b"_exact"]) -> typing_extensions.Literal["exact"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_present", b"_present"]) -> typing_extensions.Literal["present"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_exact", b"_exact", "_present", b"_present", "exact", b"exact", "present", b"present"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_exact", b"_exact", "_present", b"_present", "exact", b"exact", "invert", b"invert", "name", b"name", "prefix", b"prefix", "present", b"present", "regex", b"regex", "suffix", b"suffix"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__exact: _TypeAlias = _typing.Literal["exact"]  # noqa: Y015
+    _WhichOneofArgType__exact: _TypeAlias = _typing.Literal["_exact", b"_exact"]  # noqa: Y015
+    _WhichOneofReturnType__present: _TypeAlias = _typing.Literal["present"]  # noqa: Y015
+    _WhichOneofArgType__present: _TypeAlias = _typing.Literal["_present", b"_present"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__exact) -> _WhichOneofReturnType__exact | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__present) -> _WhichOneofReturnType__present | None: ...
 
-global___TrafficValueMatch = TrafficValueMatch
+Global___TrafficValueMatch: _TypeAlias = TrafficValueMatch  # noqa: Y015
 
-@typing_extensions.final
-class TrafficTarget(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficTarget(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    SUBSET_FIELD_NUMBER: builtins.int
-    WEIGHT_FIELD_NUMBER: builtins.int
-    PORT_FIELD_NUMBER: builtins.int
-    TLS_FIELD_NUMBER: builtins.int
-    service: builtins.str
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSET_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    TLS_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
     """Another service; empty means this one."""
-    subset: builtins.str
+    subset: _builtins.str
     """A subset that this policy defines; empty means all instances."""
-    weight: builtins.int
+    weight: _builtins.int
     """Percentage of the calls, 0 to 100. The weights of a route add up to 100. Optional if the route has one target."""
-    port: builtins.str
+    port: _builtins.str
     """The name of a port of the instances; empty means the first suitable port. Instances without it get no calls."""
-    @property
-    def tls(self) -> global___TrafficTargetTls:
+    @_builtins.property
+    def tls(self) -> Global___TrafficTargetTls:
         """Calls the instances with ordinary TLS, without a client certificate. For proxies only."""
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        subset: builtins.str = ...,
-        weight: builtins.int | None = ...,
-        port: builtins.str = ...,
-        tls: global___TrafficTargetTls | None = ...,
+        service: _builtins.str = ...,
+        subset: _builtins.str = ...,
+        weight: _builtins.int | None = ...,
+        port: _builtins.str = ...,
+        tls: Global___TrafficTargetTls | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_weight", b"_weight", "tls", b"tls", "weight", b"weight"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_weight", b"_weight", "port", b"port", "service", b"service", "subset", b"subset", "tls", b"tls", "weight", b"weight"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_weight", b"_weight"]) -> typing_extensions.Literal["weight"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_weight", b"_weight", "tls", b"tls", "weight", b"weight"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_weight", b"_weight", "port", b"port", "service", b"service", "subset", b"subset", "tls", b"tls", "weight", b"weight"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__weight: _TypeAlias = _typing.Literal["weight"]  # noqa: Y015
+    _WhichOneofArgType__weight: _TypeAlias = _typing.Literal["_weight", b"_weight"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__weight) -> _WhichOneofReturnType__weight | None: ...
 
-global___TrafficTarget = TrafficTarget
+Global___TrafficTarget: _TypeAlias = TrafficTarget  # noqa: Y015
 
-@typing_extensions.final
-class TrafficTargetTls(google.protobuf.message.Message):
+@_typing.final
+class TrafficTargetTls(_message.Message):
     """How a proxy verifies the certificate of an instance."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVER_NAME_FIELD_NUMBER: builtins.int
-    CA_FIELD_NUMBER: builtins.int
-    server_name: builtins.str
+    SERVER_NAME_FIELD_NUMBER: _builtins.int
+    CA_FIELD_NUMBER: _builtins.int
+    server_name: _builtins.str
     """The host name or IP address that the certificate must have; empty means the name of the service."""
-    ca: builtins.str
+    ca: _builtins.str
     """The CAs to trust: "system" (the default), "store" for those that the members send to proxies, or the absolute path
     of a .pem or .crt file on the proxy's machine.
     """
     def __init__(
         self,
         *,
-        server_name: builtins.str = ...,
-        ca: builtins.str = ...,
+        server_name: _builtins.str = ...,
+        ca: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["ca", b"ca", "server_name", b"server_name"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ca", b"ca", "server_name", b"server_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficTargetTls = TrafficTargetTls
+Global___TrafficTargetTls: _TypeAlias = TrafficTargetTls  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRedirect(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficRedirect(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HOST_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    STATUS_FIELD_NUMBER: builtins.int
-    HTTPS_FIELD_NUMBER: builtins.int
-    host: builtins.str
-    path: builtins.str
-    status: builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    HTTPS_FIELD_NUMBER: _builtins.int
+    host: _builtins.str
+    path: _builtins.str
+    status: _builtins.int
     """301, 302, 303, 307 or 308; 0 means 301."""
-    https: builtins.bool
+    https: _builtins.bool
     def __init__(
         self,
         *,
-        host: builtins.str = ...,
-        path: builtins.str = ...,
-        status: builtins.int = ...,
-        https: builtins.bool = ...,
+        host: _builtins.str = ...,
+        path: _builtins.str = ...,
+        status: _builtins.int = ...,
+        https: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["host", b"host", "https", b"https", "path", b"path", "status", b"status"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["host", b"host", "https", b"https", "path", b"path", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficRedirect = TrafficRedirect
+Global___TrafficRedirect: _TypeAlias = TrafficRedirect  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRewrite(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficRewrite(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PATH_FIELD_NUMBER: builtins.int
-    HOST_FIELD_NUMBER: builtins.int
-    path: builtins.str
+    PATH_FIELD_NUMBER: _builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    path: _builtins.str
     """Replaces the matched prefix, or the whole path if the whole path was matched."""
-    host: builtins.str
+    host: _builtins.str
     def __init__(
         self,
         *,
-        path: builtins.str = ...,
-        host: builtins.str = ...,
+        path: _builtins.str = ...,
+        host: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["host", b"host", "path", b"path"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["host", b"host", "path", b"path"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficRewrite = TrafficRewrite
+Global___TrafficRewrite: _TypeAlias = TrafficRewrite  # noqa: Y015
 
-@typing_extensions.final
-class TrafficMirror(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficMirror(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    SUBSET_FIELD_NUMBER: builtins.int
-    PERCENT_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    subset: builtins.str
-    percent: builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSET_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    subset: _builtins.str
+    percent: _builtins.int
     """Percentage of the calls, 1 to 100; 0 means 100. A policy with "percent: 0" is returned without a mirror."""
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        subset: builtins.str = ...,
-        percent: builtins.int = ...,
+        service: _builtins.str = ...,
+        subset: _builtins.str = ...,
+        percent: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["percent", b"percent", "service", b"service", "subset", b"subset"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["percent", b"percent", "service", b"service", "subset", b"subset"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficMirror = TrafficMirror
+Global___TrafficMirror: _TypeAlias = TrafficMirror  # noqa: Y015
 
-@typing_extensions.final
-class TrafficHeaders(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficHeaders(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class SetEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class SetEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    @typing_extensions.final
-    class AddEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class AddEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    SET_FIELD_NUMBER: builtins.int
-    ADD_FIELD_NUMBER: builtins.int
-    REMOVE_FIELD_NUMBER: builtins.int
-    @property
-    def set(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
-    @property
-    def add(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
-    @property
-    def remove(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
+    SET_FIELD_NUMBER: _builtins.int
+    ADD_FIELD_NUMBER: _builtins.int
+    REMOVE_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def set(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
+    @_builtins.property
+    def add(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
+    @_builtins.property
+    def remove(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        set: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        add: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        remove: collections.abc.Iterable[builtins.str] | None = ...,
+        set: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        add: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        remove: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["add", b"add", "remove", b"remove", "set", b"set"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add", b"add", "remove", b"remove", "set", b"set"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficHeaders = TrafficHeaders
+Global___TrafficHeaders: _TypeAlias = TrafficHeaders  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRules(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficRules(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    RETRY_FIELD_NUMBER: builtins.int
-    RATE_LIMIT_FIELD_NUMBER: builtins.int
-    FAULT_FIELD_NUMBER: builtins.int
-    IDLE_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    timeout_ms: builtins.int
+    TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    RETRY_FIELD_NUMBER: _builtins.int
+    RATE_LIMIT_FIELD_NUMBER: _builtins.int
+    FAULT_FIELD_NUMBER: _builtins.int
+    IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    timeout_ms: _builtins.int
     """Timeout of a call, including all attempts. 0 means no timeout, and on a route it overrides the policy's timeout."""
-    @property
-    def retry(self) -> global___TrafficRetry: ...
-    @property
-    def rate_limit(self) -> global___TrafficRateLimit: ...
-    @property
-    def fault(self) -> global___TrafficFault:
-        """Fault injection, for tests."""
-    idle_timeout_ms: builtins.int
+    idle_timeout_ms: _builtins.int
     """A proxy closes a request or a TCP connection after this time without data. 0 means never. If absent, requests have
     no idle timeout, and TCP connections have one of an hour.
     """
+    @_builtins.property
+    def retry(self) -> Global___TrafficRetry: ...
+    @_builtins.property
+    def rate_limit(self) -> Global___TrafficRateLimit: ...
+    @_builtins.property
+    def fault(self) -> Global___TrafficFault:
+        """Fault injection, for tests."""
+
     def __init__(
         self,
         *,
-        timeout_ms: builtins.int | None = ...,
-        retry: global___TrafficRetry | None = ...,
-        rate_limit: global___TrafficRateLimit | None = ...,
-        fault: global___TrafficFault | None = ...,
-        idle_timeout_ms: builtins.int | None = ...,
+        timeout_ms: _builtins.int | None = ...,
+        retry: Global___TrafficRetry | None = ...,
+        rate_limit: Global___TrafficRateLimit | None = ...,
+        fault: Global___TrafficFault | None = ...,
+        idle_timeout_ms: _builtins.int | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_timeout_ms", b"_timeout_ms", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "rate_limit", b"rate_limit", "retry", b"retry", "timeout_ms", b"timeout_ms"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_timeout_ms", b"_timeout_ms", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "rate_limit", b"rate_limit", "retry", b"retry", "timeout_ms", b"timeout_ms"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]) -> typing_extensions.Literal["idle_timeout_ms"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_timeout_ms", b"_timeout_ms"]) -> typing_extensions.Literal["timeout_ms"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_timeout_ms", b"_timeout_ms", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "rate_limit", b"rate_limit", "retry", b"retry", "timeout_ms", b"timeout_ms"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms", "_timeout_ms", b"_timeout_ms", "fault", b"fault", "idle_timeout_ms", b"idle_timeout_ms", "rate_limit", b"rate_limit", "retry", b"retry", "timeout_ms", b"timeout_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__idle_timeout_ms: _TypeAlias = _typing.Literal["idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__idle_timeout_ms: _TypeAlias = _typing.Literal["_idle_timeout_ms", b"_idle_timeout_ms"]  # noqa: Y015
+    _WhichOneofReturnType__timeout_ms: _TypeAlias = _typing.Literal["timeout_ms"]  # noqa: Y015
+    _WhichOneofArgType__timeout_ms: _TypeAlias = _typing.Literal["_timeout_ms", b"_timeout_ms"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__idle_timeout_ms) -> _WhichOneofReturnType__idle_timeout_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__timeout_ms) -> _WhichOneofReturnType__timeout_ms | None: ...
 
-global___TrafficRules = TrafficRules
+Global___TrafficRules: _TypeAlias = TrafficRules  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRetry(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficRetry(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ATTEMPTS_FIELD_NUMBER: builtins.int
-    ON_FIELD_NUMBER: builtins.int
-    PER_TRY_TIMEOUT_MS_FIELD_NUMBER: builtins.int
-    BACKOFF_MS_FIELD_NUMBER: builtins.int
-    MAX_BACKOFF_MS_FIELD_NUMBER: builtins.int
-    BUDGET_PERCENT_FIELD_NUMBER: builtins.int
-    attempts: builtins.int
+    ATTEMPTS_FIELD_NUMBER: _builtins.int
+    ON_FIELD_NUMBER: _builtins.int
+    PER_TRY_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
+    BACKOFF_MS_FIELD_NUMBER: _builtins.int
+    MAX_BACKOFF_MS_FIELD_NUMBER: _builtins.int
+    BUDGET_PERCENT_FIELD_NUMBER: _builtins.int
+    attempts: _builtins.int
     """Maximum number of attempts, including the first one; 1 to 10."""
-    @property
-    def on(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The failures to retry: gRPC statuses in lower case ("unavailable"), HTTP statuses ("503", "5xx"), "connect-failure"
-        and "reset". Empty means unavailable, 503, connect-failure and reset.
-        """
-    per_try_timeout_ms: builtins.int
-    backoff_ms: builtins.int
+    per_try_timeout_ms: _builtins.int
+    backoff_ms: _builtins.int
     """Exponential backoff with jitter: the delay starts at backoff_ms and doubles up to max_backoff_ms. 0 means 25 ms for
     backoff_ms, and ten times backoff_ms for max_backoff_ms.
     """
-    max_backoff_ms: builtins.int
-    budget_percent: builtins.int
+    max_backoff_ms: _builtins.int
+    budget_percent: _builtins.int
     """The retry budget: maximum retries as a percentage of the calls in flight; 0 means 20."""
+    @_builtins.property
+    def on(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The failures to retry: gRPC statuses in lower case ("unavailable"), HTTP statuses ("503", "5xx"), "connect-failure"
+        and "reset". Empty means unavailable, 503, connect-failure and reset.
+        """
+
     def __init__(
         self,
         *,
-        attempts: builtins.int = ...,
-        on: collections.abc.Iterable[builtins.str] | None = ...,
-        per_try_timeout_ms: builtins.int = ...,
-        backoff_ms: builtins.int = ...,
-        max_backoff_ms: builtins.int = ...,
-        budget_percent: builtins.int = ...,
+        attempts: _builtins.int = ...,
+        on: _abc.Iterable[_builtins.str] | None = ...,
+        per_try_timeout_ms: _builtins.int = ...,
+        backoff_ms: _builtins.int = ...,
+        max_backoff_ms: _builtins.int = ...,
+        budget_percent: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["attempts", b"attempts", "backoff_ms", b"backoff_ms", "budget_percent", b"budget_percent", "max_backoff_ms", b"max_backoff_ms", "on", b"on", "per_try_timeout_ms", b"per_try_timeout_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts", b"attempts", "backoff_ms", b"backoff_ms", "budget_percent", b"budget_percent", "max_backoff_ms", b"max_backoff_ms", "on", b"on", "per_try_timeout_ms", b"per_try_timeout_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficRetry = TrafficRetry
+Global___TrafficRetry: _TypeAlias = TrafficRetry  # noqa: Y015
 
-@typing_extensions.final
-class TrafficBreaker(google.protobuf.message.Message):
+@_typing.final
+class TrafficBreaker(_message.Message):
     """Circuit breaker limits, applied by each caller separately; 0 means unlimited."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    MAX_CONNECTIONS_FIELD_NUMBER: builtins.int
-    MAX_REQUESTS_FIELD_NUMBER: builtins.int
-    MAX_PENDING_FIELD_NUMBER: builtins.int
-    MAX_RETRIES_FIELD_NUMBER: builtins.int
-    max_connections: builtins.int
-    max_requests: builtins.int
-    max_pending: builtins.int
-    max_retries: builtins.int
+    MAX_CONNECTIONS_FIELD_NUMBER: _builtins.int
+    MAX_REQUESTS_FIELD_NUMBER: _builtins.int
+    MAX_PENDING_FIELD_NUMBER: _builtins.int
+    MAX_RETRIES_FIELD_NUMBER: _builtins.int
+    max_connections: _builtins.int
+    max_requests: _builtins.int
+    max_pending: _builtins.int
+    max_retries: _builtins.int
     def __init__(
         self,
         *,
-        max_connections: builtins.int = ...,
-        max_requests: builtins.int = ...,
-        max_pending: builtins.int = ...,
-        max_retries: builtins.int = ...,
+        max_connections: _builtins.int = ...,
+        max_requests: _builtins.int = ...,
+        max_pending: _builtins.int = ...,
+        max_retries: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["max_connections", b"max_connections", "max_pending", b"max_pending", "max_requests", b"max_requests", "max_retries", b"max_retries"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["max_connections", b"max_connections", "max_pending", b"max_pending", "max_requests", b"max_requests", "max_retries", b"max_retries"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficBreaker = TrafficBreaker
+Global___TrafficBreaker: _TypeAlias = TrafficBreaker  # noqa: Y015
 
-@typing_extensions.final
-class TrafficEjection(google.protobuf.message.Message):
+@_typing.final
+class TrafficEjection(_message.Message):
     """Outlier ejection, which temporarily stops sending calls to failing instances."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    AFTER_FAILURES_FIELD_NUMBER: builtins.int
-    TIME_MS_FIELD_NUMBER: builtins.int
-    MAX_PERCENT_FIELD_NUMBER: builtins.int
-    after_failures: builtins.int
+    AFTER_FAILURES_FIELD_NUMBER: _builtins.int
+    TIME_MS_FIELD_NUMBER: _builtins.int
+    MAX_PERCENT_FIELD_NUMBER: _builtins.int
+    after_failures: _builtins.int
     """Consecutive failures that eject an instance; 0 means 5. -1 turns ejection off, and stands for "maxPercent: 0" in
     the policy.
     """
-    time_ms: builtins.int
+    time_ms: _builtins.int
     """Base ejection time, doubled with each consecutive ejection; 0 means 10 s."""
-    max_percent: builtins.int
+    max_percent: _builtins.int
     """Maximum percentage of instances that are ejected at once; 0 means 50."""
     def __init__(
         self,
         *,
-        after_failures: builtins.int = ...,
-        time_ms: builtins.int = ...,
-        max_percent: builtins.int = ...,
+        after_failures: _builtins.int = ...,
+        time_ms: _builtins.int = ...,
+        max_percent: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after_failures", b"after_failures", "max_percent", b"max_percent", "time_ms", b"time_ms"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_failures", b"after_failures", "max_percent", b"max_percent", "time_ms", b"time_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficEjection = TrafficEjection
+Global___TrafficEjection: _TypeAlias = TrafficEjection  # noqa: Y015
 
-@typing_extensions.final
-class TrafficRateLimit(google.protobuf.message.Message):
+@_typing.final
+class TrafficRateLimit(_message.Message):
     """A local rate limit, applied by each proxy or caller separately."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REQUESTS_FIELD_NUMBER: builtins.int
-    PER_MS_FIELD_NUMBER: builtins.int
-    BURST_FIELD_NUMBER: builtins.int
-    requests: builtins.int
-    per_ms: builtins.int
+    REQUESTS_FIELD_NUMBER: _builtins.int
+    PER_MS_FIELD_NUMBER: _builtins.int
+    BURST_FIELD_NUMBER: _builtins.int
+    requests: _builtins.int
+    per_ms: _builtins.int
     """The interval in which `requests` are allowed; 0 means a second."""
-    burst: builtins.int
+    burst: _builtins.int
     """Maximum burst size; 0 means `requests`."""
     def __init__(
         self,
         *,
-        requests: builtins.int = ...,
-        per_ms: builtins.int = ...,
-        burst: builtins.int = ...,
+        requests: _builtins.int = ...,
+        per_ms: _builtins.int = ...,
+        burst: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["burst", b"burst", "per_ms", b"per_ms", "requests", b"requests"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["burst", b"burst", "per_ms", b"per_ms", "requests", b"requests"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficRateLimit = TrafficRateLimit
+Global___TrafficRateLimit: _TypeAlias = TrafficRateLimit  # noqa: Y015
 
-@typing_extensions.final
-class TrafficFault(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficFault(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    DELAY_PERCENT_FIELD_NUMBER: builtins.int
-    DELAY_MS_FIELD_NUMBER: builtins.int
-    ABORT_PERCENT_FIELD_NUMBER: builtins.int
-    ABORT_STATUS_FIELD_NUMBER: builtins.int
-    delay_percent: builtins.int
+    DELAY_PERCENT_FIELD_NUMBER: _builtins.int
+    DELAY_MS_FIELD_NUMBER: _builtins.int
+    ABORT_PERCENT_FIELD_NUMBER: _builtins.int
+    ABORT_STATUS_FIELD_NUMBER: _builtins.int
+    delay_percent: _builtins.int
     """Percentage of calls to delay, 0 to 100, and the delay."""
-    delay_ms: builtins.int
-    abort_percent: builtins.int
+    delay_ms: _builtins.int
+    abort_percent: _builtins.int
     """Percentage of calls to abort, 0 to 100, and their HTTP status. gRPC callers see the corresponding gRPC status."""
-    abort_status: builtins.int
+    abort_status: _builtins.int
     def __init__(
         self,
         *,
-        delay_percent: builtins.int = ...,
-        delay_ms: builtins.int = ...,
-        abort_percent: builtins.int = ...,
-        abort_status: builtins.int = ...,
+        delay_percent: _builtins.int = ...,
+        delay_ms: _builtins.int = ...,
+        abort_percent: _builtins.int = ...,
+        abort_status: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["abort_percent", b"abort_percent", "abort_status", b"abort_status", "delay_ms", b"delay_ms", "delay_percent", b"delay_percent"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["abort_percent", b"abort_percent", "abort_status", b"abort_status", "delay_ms", b"delay_ms", "delay_percent", b"delay_percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficFault = TrafficFault
+Global___TrafficFault: _TypeAlias = TrafficFault  # noqa: Y015
 
-@typing_extensions.final
-class TrafficGetRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficGetRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
-    service: builtins.str
+    service: _builtins.str
     """Empty means all."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
-        service: builtins.str = ...,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        service: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "read", b"read", "service", b"service"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "read", b"read", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficGetRequest = TrafficGetRequest
+Global___TrafficGetRequest: _TypeAlias = TrafficGetRequest  # noqa: Y015
 
-@typing_extensions.final
-class TrafficGetResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficGetResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    POLICIES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def policies(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficVersion]: ...
+    HEADER_FIELD_NUMBER: _builtins.int
+    POLICIES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def policies(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficVersion]: ...
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        policies: collections.abc.Iterable[global___TrafficVersion] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        policies: _abc.Iterable[Global___TrafficVersion] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["header", b"header", "policies", b"policies"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "policies", b"policies"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficGetResponse = TrafficGetResponse
+Global___TrafficGetResponse: _TypeAlias = TrafficGetResponse  # noqa: Y015
 
-@typing_extensions.final
-class TrafficVersion(google.protobuf.message.Message):
+@_typing.final
+class TrafficVersion(_message.Message):
     """A policy, and the version of the entry that it comes from."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    POLICY_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    DELETED_FIELD_NUMBER: builtins.int
-    RESOLVED_FIELD_NUMBER: builtins.int
-    @property
-    def policy(self) -> global___TrafficPolicy: ...
-    version: builtins.int
-    revision: builtins.int
-    deleted: builtins.bool
+    POLICY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    RESOLVED_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    revision: _builtins.int
+    deleted: _builtins.bool
     """True if the policy was deleted. `policy` then has only the service name, and `version` is the last version."""
-    @property
-    def resolved(self) -> global___TrafficPolicy:
+    @_builtins.property
+    def policy(self) -> Global___TrafficPolicy: ...
+    @_builtins.property
+    def resolved(self) -> Global___TrafficPolicy:
         """Set by Watch if routes lead to services that have their own policies. It is this policy with those routes merged
         in, and is the one to route by. Its subsets are named SUBSET@SERVICE, its weights can add up to more than 100, and
         it can match the header ":path". It is sent again, with the same version, when one of the other policies changes.
         """
+
     def __init__(
         self,
         *,
-        policy: global___TrafficPolicy | None = ...,
-        version: builtins.int = ...,
-        revision: builtins.int = ...,
-        deleted: builtins.bool = ...,
-        resolved: global___TrafficPolicy | None = ...,
+        policy: Global___TrafficPolicy | None = ...,
+        version: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        deleted: _builtins.bool = ...,
+        resolved: Global___TrafficPolicy | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["policy", b"policy", "resolved", b"resolved"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["deleted", b"deleted", "policy", b"policy", "resolved", b"resolved", "revision", b"revision", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["policy", b"policy", "resolved", b"resolved"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deleted", b"deleted", "policy", b"policy", "resolved", b"resolved", "revision", b"revision", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficVersion = TrafficVersion
+Global___TrafficVersion: _TypeAlias = TrafficVersion  # noqa: Y015
 
-@typing_extensions.final
-class TrafficExplainRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficExplainRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class HeadersEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class HeadersEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICE_FIELD_NUMBER: builtins.int
-    METHOD_FIELD_NUMBER: builtins.int
-    HOST_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    HEADERS_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    POLICY_FIELD_NUMBER: builtins.int
-    CALLER_FIELD_NUMBER: builtins.int
-    FROM_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    METHOD_FIELD_NUMBER: _builtins.int
+    HOST_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    POLICY_FIELD_NUMBER: _builtins.int
+    CALLER_FIELD_NUMBER: _builtins.int
+    FROM_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    service: builtins.str
-    method: builtins.str
+    service: _builtins.str
+    method: _builtins.str
     """HTTP method of the call to explain; empty means GET."""
-    host: builtins.str
-    path: builtins.str
+    host: _builtins.str
+    path: _builtins.str
     """The path, with its query if any. If empty, no call is explained, and the notes describe the policy as a whole."""
-    @property
-    def headers(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]: ...
-    zone: builtins.str
+    zone: _builtins.str
     """Zone of the caller."""
-    policy: builtins.str
+    policy: _builtins.str
     """A policy in YAML or JSON to evaluate instead of the published one."""
-    @property
-    def caller(self) -> store_client.v1.config_pb2.ConfigInstance:
+    @_builtins.property
+    def headers(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
+    @_builtins.property
+    def caller(self) -> _config_pb2.ConfigInstance:
         """The calling instance, for a canary release of the policy. If absent, no canary release selects the caller."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        service: builtins.str = ...,
-        method: builtins.str = ...,
-        host: builtins.str = ...,
-        path: builtins.str = ...,
-        headers: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        zone: builtins.str = ...,
-        policy: builtins.str = ...,
-        caller: store_client.v1.config_pb2.ConfigInstance | None = ...,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        method: _builtins.str = ...,
+        host: _builtins.str = ...,
+        path: _builtins.str = ...,
+        headers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        zone: _builtins.str = ...,
+        policy: _builtins.str = ...,
+        caller: _config_pb2.ConfigInstance | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["caller", b"caller"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["caller", b"caller", "from", b"from", "headers", b"headers", "host", b"host", "method", b"method", "namespace", b"namespace", "path", b"path", "policy", b"policy", "service", b"service", "zone", b"zone"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller", "from", b"from", "headers", b"headers", "host", b"host", "method", b"method", "namespace", b"namespace", "path", b"path", "policy", b"policy", "service", b"service", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficExplainRequest = TrafficExplainRequest
+Global___TrafficExplainRequest: _TypeAlias = TrafficExplainRequest  # noqa: Y015
 
-@typing_extensions.final
-class TrafficExplainResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficExplainResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    STEPS_FIELD_NUMBER: builtins.int
-    ROUTE_FIELD_NUMBER: builtins.int
-    DESTINATIONS_FIELD_NUMBER: builtins.int
-    RULES_FIELD_NUMBER: builtins.int
-    NOTES_FIELD_NUMBER: builtins.int
-    PROXY_SERVICE_FIELD_NUMBER: builtins.int
-    AUTHORIZATION_FIELD_NUMBER: builtins.int
-    IGNORED_WITH_DEFAULT_ROUTE_FIELD_NUMBER: builtins.int
-    IGNORED_WITH_ROUTES_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    version: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
+    ROUTE_FIELD_NUMBER: _builtins.int
+    DESTINATIONS_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
+    NOTES_FIELD_NUMBER: _builtins.int
+    PROXY_SERVICE_FIELD_NUMBER: _builtins.int
+    AUTHORIZATION_FIELD_NUMBER: _builtins.int
+    IGNORED_WITH_DEFAULT_ROUTE_FIELD_NUMBER: _builtins.int
+    IGNORED_WITH_ROUTES_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
     """Version of the policy; 0 if the service has none, or if one was given."""
-    @property
-    def steps(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficStep]:
-        """The routes that were evaluated, up to the matching one, each with the reason for its result."""
-    route: builtins.str
+    route: _builtins.str
     """Name of the matching route, or its position such as "routes[0]"; empty if none matched."""
-    @property
-    def destinations(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficDestination]: ...
-    @property
-    def rules(self) -> global___TrafficRules:
-        """The effective rules for the call."""
-    @property
-    def notes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Human-readable notes, for example about a target without instances, service protection, or features that only
-        proxies support.
-        """
-    proxy_service: builtins.str
+    proxy_service: _builtins.str
     """The service to which a proxy for the whole namespace routes this host and path. Empty if the proxy responds with
     404, or if the caller may not read that service.
     """
-    @property
-    def authorization(self) -> global___TrafficDecision:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def steps(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficStep]:
+        """The routes that were evaluated, up to the matching one, each with the reason for its result."""
+
+    @_builtins.property
+    def destinations(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficDestination]: ...
+    @_builtins.property
+    def rules(self) -> Global___TrafficRules:
+        """The effective rules for the call."""
+
+    @_builtins.property
+    def notes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Human-readable notes, for example about a target without instances, service protection, or features that only
+        proxies support.
+        """
+
+    @_builtins.property
+    def authorization(self) -> Global___TrafficDecision:
         """The decision of the service's own authorization rules; absent if its policy has none, or if no call is explained."""
-    @property
-    def ignored_with_default_route(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def ignored_with_default_route(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The fields of the policy that clients with TRAFFIC_SUPPORT_DEFAULT_ROUTE do not apply, such as "retry"."""
-    @property
-    def ignored_with_routes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def ignored_with_routes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The fields that clients with TRAFFIC_SUPPORT_ROUTES do not apply."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        version: builtins.int = ...,
-        steps: collections.abc.Iterable[global___TrafficStep] | None = ...,
-        route: builtins.str = ...,
-        destinations: collections.abc.Iterable[global___TrafficDestination] | None = ...,
-        rules: global___TrafficRules | None = ...,
-        notes: collections.abc.Iterable[builtins.str] | None = ...,
-        proxy_service: builtins.str = ...,
-        authorization: global___TrafficDecision | None = ...,
-        ignored_with_default_route: collections.abc.Iterable[builtins.str] | None = ...,
-        ignored_with_routes: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        version: _builtins.int = ...,
+        steps: _abc.Iterable[Global___TrafficStep] | None = ...,
+        route: _builtins.str = ...,
+        destinations: _abc.Iterable[Global___TrafficDestination] | None = ...,
+        rules: Global___TrafficRules | None = ...,
+        notes: _abc.Iterable[_builtins.str] | None = ...,
+        proxy_service: _builtins.str = ...,
+        authorization: Global___TrafficDecision | None = ...,
+        ignored_with_default_route: _abc.Iterable[_builtins.str] | None = ...,
+        ignored_with_routes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "header", b"header", "rules", b"rules"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "destinations", b"destinations", "header", b"header", "ignored_with_default_route", b"ignored_with_default_route", "ignored_with_routes", b"ignored_with_routes", "notes", b"notes", "proxy_service", b"proxy_service", "route", b"route", "rules", b"rules", "steps", b"steps", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["authorization", b"authorization", "header", b"header", "rules", b"rules"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["authorization", b"authorization", "destinations", b"destinations", "header", b"header", "ignored_with_default_route", b"ignored_with_default_route", "ignored_with_routes", b"ignored_with_routes", "notes", b"notes", "proxy_service", b"proxy_service", "route", b"route", "rules", b"rules", "steps", b"steps", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficExplainResponse = TrafficExplainResponse
+Global___TrafficExplainResponse: _TypeAlias = TrafficExplainResponse  # noqa: Y015
 
-@typing_extensions.final
-class TrafficDecision(google.protobuf.message.Message):
+@_typing.final
+class TrafficDecision(_message.Message):
     """Whether the instances of a service accept a call."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ALLOWED_FIELD_NUMBER: builtins.int
-    ENFORCED_FIELD_NUMBER: builtins.int
-    RULE_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    allowed: builtins.bool
-    enforced: builtins.bool
+    ALLOWED_FIELD_NUMBER: _builtins.int
+    ENFORCED_FIELD_NUMBER: _builtins.int
+    RULE_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    allowed: _builtins.bool
+    enforced: _builtins.bool
     """False in observe mode, in which a call that is not allowed passes anyway."""
-    rule: builtins.str
+    rule: _builtins.str
     """The rule that allows the call, such as "allow[0]" or "healthPaths"; empty if none does."""
-    reason: builtins.str
+    reason: _builtins.str
     def __init__(
         self,
         *,
-        allowed: builtins.bool = ...,
-        enforced: builtins.bool = ...,
-        rule: builtins.str = ...,
-        reason: builtins.str = ...,
+        allowed: _builtins.bool = ...,
+        enforced: _builtins.bool = ...,
+        rule: _builtins.str = ...,
+        reason: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["allowed", b"allowed", "enforced", b"enforced", "reason", b"reason", "rule", b"rule"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allowed", b"allowed", "enforced", b"enforced", "reason", b"reason", "rule", b"rule"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficDecision = TrafficDecision
+Global___TrafficDecision: _TypeAlias = TrafficDecision  # noqa: Y015
 
-@typing_extensions.final
-class TrafficStep(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficStep(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ROUTE_FIELD_NUMBER: builtins.int
-    MATCHED_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    route: builtins.str
-    matched: builtins.bool
-    reason: builtins.str
+    ROUTE_FIELD_NUMBER: _builtins.int
+    MATCHED_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    route: _builtins.str
+    matched: _builtins.bool
+    reason: _builtins.str
     def __init__(
         self,
         *,
-        route: builtins.str = ...,
-        matched: builtins.bool = ...,
-        reason: builtins.str = ...,
+        route: _builtins.str = ...,
+        matched: _builtins.bool = ...,
+        reason: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["matched", b"matched", "reason", b"reason", "route", b"route"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["matched", b"matched", "reason", b"reason", "route", b"route"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficStep = TrafficStep
+Global___TrafficStep: _TypeAlias = TrafficStep  # noqa: Y015
 
-@typing_extensions.final
-class TrafficDestination(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficDestination(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    SUBSET_FIELD_NUMBER: builtins.int
-    WEIGHT_FIELD_NUMBER: builtins.int
-    INSTANCES_FIELD_NUMBER: builtins.int
-    PORT_FIELD_NUMBER: builtins.int
-    TLS_FIELD_NUMBER: builtins.int
-    AUTHORIZATION_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    subset: builtins.str
-    weight: builtins.int
-    @property
-    def instances(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The instances that currently receive calls."""
-    port: builtins.str
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSET_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    TLS_FIELD_NUMBER: _builtins.int
+    AUTHORIZATION_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    subset: _builtins.str
+    weight: _builtins.int
+    port: _builtins.str
     """The port that the target names; empty if it names none."""
-    @property
-    def tls(self) -> global___TrafficTargetTls:
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The instances that currently receive calls."""
+
+    @_builtins.property
+    def tls(self) -> Global___TrafficTargetTls:
         """Set if proxies call the instances with ordinary TLS."""
-    @property
-    def authorization(self) -> global___TrafficDecision:
+
+    @_builtins.property
+    def authorization(self) -> Global___TrafficDecision:
         """The decision of this destination's authorization rules for the call as the route forwards it. Absent if it has no
         rules, or if the caller may not read its policy.
         """
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        subset: builtins.str = ...,
-        weight: builtins.int = ...,
-        instances: collections.abc.Iterable[builtins.str] | None = ...,
-        port: builtins.str = ...,
-        tls: global___TrafficTargetTls | None = ...,
-        authorization: global___TrafficDecision | None = ...,
+        service: _builtins.str = ...,
+        subset: _builtins.str = ...,
+        weight: _builtins.int = ...,
+        instances: _abc.Iterable[_builtins.str] | None = ...,
+        port: _builtins.str = ...,
+        tls: Global___TrafficTargetTls | None = ...,
+        authorization: Global___TrafficDecision | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "tls", b"tls"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["authorization", b"authorization", "instances", b"instances", "port", b"port", "service", b"service", "subset", b"subset", "tls", b"tls", "weight", b"weight"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["authorization", b"authorization", "tls", b"tls"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["authorization", b"authorization", "instances", b"instances", "port", b"port", "service", b"service", "subset", b"subset", "tls", b"tls", "weight", b"weight"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficDestination = TrafficDestination
+Global___TrafficDestination: _TypeAlias = TrafficDestination  # noqa: Y015
 
-@typing_extensions.final
-class TrafficWatchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficWatchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class KnownEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class KnownEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.int
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.int
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.int = ...,
+            key: _builtins.str = ...,
+            value: _builtins.int = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    CALLER_FIELD_NUMBER: builtins.int
-    KNOWN_FIELD_NUMBER: builtins.int
-    DEFAULT_ROUTE_ONLY_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    CALLER_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    DEFAULT_ROUTE_ONLY_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """At most 1,000; empty means all."""
-    @property
-    def caller(self) -> store_client.v1.config_pb2.ConfigInstance:
-        """The subscribing instance. It gets the canary version of a policy if the canary release selects it. If absent, no
-        canary release selects the subscriber.
-        """
-    @property
-    def known(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.int]:
-        """The `checksums` of the policies that the subscriber has from an earlier watch, by service; at most 1,000."""
-    default_route_only: builtins.bool
+    default_route_only: _builtins.bool
     """Reduces each policy to what decides the instance of a call without attributes, which counts as "GET /": `balancing`,
     `failover_zones`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
     of other services are merged in, and `resolved` is absent. An older member ignores this field.
     """
+    @_builtins.property
+    def services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 1,000; empty means all."""
+
+    @_builtins.property
+    def caller(self) -> _config_pb2.ConfigInstance:
+        """The subscribing instance. It gets the canary version of a policy if the canary release selects it. If absent, no
+        canary release selects the subscriber.
+        """
+
+    @_builtins.property
+    def known(self) -> _containers.ScalarMap[_builtins.str, _builtins.int]:
+        """The `checksums` of the policies that the subscriber has from an earlier watch, by service; at most 1,000."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        services: collections.abc.Iterable[builtins.str] | None = ...,
-        caller: store_client.v1.config_pb2.ConfigInstance | None = ...,
-        known: collections.abc.Mapping[builtins.str, builtins.int] | None = ...,
-        default_route_only: builtins.bool = ...,
+        namespace: _builtins.str = ...,
+        services: _abc.Iterable[_builtins.str] | None = ...,
+        caller: _config_pb2.ConfigInstance | None = ...,
+        known: _abc.Mapping[_builtins.str, _builtins.int] | None = ...,
+        default_route_only: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["caller", b"caller"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["caller", b"caller", "default_route_only", b"default_route_only", "known", b"known", "namespace", b"namespace", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["caller", b"caller", "default_route_only", b"default_route_only", "known", b"known", "namespace", b"namespace", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficWatchRequest = TrafficWatchRequest
+Global___TrafficWatchRequest: _TypeAlias = TrafficWatchRequest  # noqa: Y015
 
-@typing_extensions.final
-class TrafficWatchResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficWatchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class ChecksumsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class ChecksumsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.int
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.int
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.int = ...,
+            key: _builtins.str = ...,
+            value: _builtins.int = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    HEADER_FIELD_NUMBER: builtins.int
-    POLICIES_FIELD_NUMBER: builtins.int
-    IN_STEP_FIELD_NUMBER: builtins.int
-    CHECKSUMS_FIELD_NUMBER: builtins.int
-    RESUMED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader:
-        """The policies in this message are at least as new as header.revision."""
-    @property
-    def policies(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficVersion]: ...
-    in_step: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    POLICIES_FIELD_NUMBER: _builtins.int
+    IN_STEP_FIELD_NUMBER: _builtins.int
+    CHECKSUMS_FIELD_NUMBER: _builtins.int
+    RESUMED_FIELD_NUMBER: _builtins.int
+    in_step: _builtins.bool
     """The end-of-snapshot marker, sent once: the current policies have been sent."""
-    @property
-    def checksums(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.int]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader:
+        """The policies in this message are at least as new as header.revision."""
+
+    @_builtins.property
+    def policies(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficVersion]: ...
+    @_builtins.property
+    def checksums(self) -> _containers.ScalarMap[_builtins.str, _builtins.int]:
         """Identifies each of `policies` that is not deleted, by service."""
-    @property
-    def resumed(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def resumed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Until the end-of-snapshot marker: services whose policy is not sent, because it is the one in `known`."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        policies: collections.abc.Iterable[global___TrafficVersion] | None = ...,
-        in_step: builtins.bool = ...,
-        checksums: collections.abc.Mapping[builtins.str, builtins.int] | None = ...,
-        resumed: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        policies: _abc.Iterable[Global___TrafficVersion] | None = ...,
+        in_step: _builtins.bool = ...,
+        checksums: _abc.Mapping[_builtins.str, _builtins.int] | None = ...,
+        resumed: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["checksums", b"checksums", "header", b"header", "in_step", b"in_step", "policies", b"policies", "resumed", b"resumed"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checksums", b"checksums", "header", b"header", "in_step", b"in_step", "policies", b"policies", "resumed", b"resumed"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficWatchResponse = TrafficWatchResponse
+Global___TrafficWatchResponse: _TypeAlias = TrafficWatchResponse  # noqa: Y015
 
-@typing_extensions.final
-class TrafficSubscribersRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficSubscribersRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """1 to 64."""
+
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        services: collections.abc.Iterable[builtins.str] | None = ...,
+        namespace: _builtins.str = ...,
+        services: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["namespace", b"namespace", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficSubscribersRequest = TrafficSubscribersRequest
+Global___TrafficSubscribersRequest: _TypeAlias = TrafficSubscribersRequest  # noqa: Y015
 
-@typing_extensions.final
-class TrafficSubscribersResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficSubscribersResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    GROUPS_FIELD_NUMBER: builtins.int
-    SILENT_MEMBERS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def groups(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficSubscriberGroup]:
+    HEADER_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    SILENT_MEMBERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficSubscriberGroup]:
         """Sorted by service and support. A group without clients is left out."""
-    @property
-    def silent_members(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def silent_members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The members that did not respond, or are too old to. Their clients are missing."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        groups: collections.abc.Iterable[global___TrafficSubscriberGroup] | None = ...,
-        silent_members: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        groups: _abc.Iterable[Global___TrafficSubscriberGroup] | None = ...,
+        silent_members: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["groups", b"groups", "header", b"header", "silent_members", b"silent_members"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["groups", b"groups", "header", b"header", "silent_members", b"silent_members"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficSubscribersResponse = TrafficSubscribersResponse
+Global___TrafficSubscribersResponse: _TypeAlias = TrafficSubscribersResponse  # noqa: Y015
 
-@typing_extensions.final
-class TrafficSubscriberGroup(google.protobuf.message.Message):
+@_typing.final
+class TrafficSubscriberGroup(_message.Message):
     """The clients of one service that have the same support."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SERVICE_FIELD_NUMBER: builtins.int
-    SUPPORT_FIELD_NUMBER: builtins.int
-    COUNT_FIELD_NUMBER: builtins.int
-    SUBSCRIBERS_FIELD_NUMBER: builtins.int
-    service: builtins.str
-    support: global___TrafficSupport.ValueType
-    count: builtins.int
-    @property
-    def subscribers(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___TrafficSubscriber]:
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUPPORT_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    SUBSCRIBERS_FIELD_NUMBER: _builtins.int
+    service: _builtins.str
+    support: Global___TrafficSupport.ValueType
+    count: _builtins.int
+    @_builtins.property
+    def subscribers(self) -> _containers.RepeatedCompositeFieldContainer[Global___TrafficSubscriber]:
         """The first 20, by principal and address."""
+
     def __init__(
         self,
         *,
-        service: builtins.str = ...,
-        support: global___TrafficSupport.ValueType = ...,
-        count: builtins.int = ...,
-        subscribers: collections.abc.Iterable[global___TrafficSubscriber] | None = ...,
+        service: _builtins.str = ...,
+        support: Global___TrafficSupport.ValueType = ...,
+        count: _builtins.int = ...,
+        subscribers: _abc.Iterable[Global___TrafficSubscriber] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["count", b"count", "service", b"service", "subscribers", b"subscribers", "support", b"support"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "service", b"service", "subscribers", b"subscribers", "support", b"support"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficSubscriberGroup = TrafficSubscriberGroup
+Global___TrafficSubscriberGroup: _TypeAlias = TrafficSubscriberGroup  # noqa: Y015
 
-@typing_extensions.final
-class TrafficSubscriber(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class TrafficSubscriber(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    ADDRESS_FIELD_NUMBER: builtins.int
-    USER_AGENT_FIELD_NUMBER: builtins.int
-    principal: builtins.str
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    USER_AGENT_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
     """Empty means "anonymous"."""
-    address: builtins.str
+    address: _builtins.str
     """The IP address that the client connects from."""
-    user_agent: builtins.str
+    user_agent: _builtins.str
     """At most 100 characters."""
     def __init__(
         self,
         *,
-        principal: builtins.str = ...,
-        address: builtins.str = ...,
-        user_agent: builtins.str = ...,
+        principal: _builtins.str = ...,
+        address: _builtins.str = ...,
+        user_agent: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["address", b"address", "principal", b"principal", "user_agent", b"user_agent"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "principal", b"principal", "user_agent", b"user_agent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___TrafficSubscriber = TrafficSubscriber
+Global___TrafficSubscriber: _TypeAlias = TrafficSubscriber  # noqa: Y015

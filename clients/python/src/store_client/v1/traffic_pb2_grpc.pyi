@@ -7,66 +7,93 @@ The traffic policy of a service is a YAML or JSON configuration entry (store.v1.
 with the service's name. It therefore has versions, diffs, rollbacks and canary releases like any entry. Entries in
 that group are validated on publication, through every API. This service returns policies in parsed form.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.traffic_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import traffic_pb2 as _traffic_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class TrafficStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.traffic_pb2.TrafficGetRequest,
-        store_client.v1.traffic_pb2.TrafficGetResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> TrafficAsyncStub: ...
+    Get: _grpc.UnaryUnaryMultiCallable[_traffic_pb2.TrafficGetRequest, _traffic_pb2.TrafficGetResponse]
     """Returns traffic policies, sorted by service name."""
-    Explain: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.traffic_pb2.TrafficExplainRequest,
-        store_client.v1.traffic_pb2.TrafficExplainResponse,
-    ]
+    Explain: _grpc.UnaryUnaryMultiCallable[_traffic_pb2.TrafficExplainRequest, _traffic_pb2.TrafficExplainResponse]
     """Explains where a call would be routed now, and why. No call is made."""
-    Watch: grpc.UnaryStreamMultiCallable[
-        store_client.v1.traffic_pb2.TrafficWatchRequest,
-        store_client.v1.traffic_pb2.TrafficWatchResponse,
-    ]
+    Watch: _grpc.UnaryStreamMultiCallable[_traffic_pb2.TrafficWatchRequest, _traffic_pb2.TrafficWatchResponse]
     """Streams the current policies, an end-of-snapshot marker, and then each change."""
-    Subscribers: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.traffic_pb2.TrafficSubscribersRequest,
-        store_client.v1.traffic_pb2.TrafficSubscribersResponse,
-    ]
+    Subscribers: _grpc.UnaryUnaryMultiCallable[_traffic_pb2.TrafficSubscribersRequest, _traffic_pb2.TrafficSubscribersResponse]
     """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
     they apply. The caller needs write permission on the policies.
     """
 
-class TrafficServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class TrafficAsyncStub(TrafficStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Get: _aio.UnaryUnaryMultiCallable[_traffic_pb2.TrafficGetRequest, _traffic_pb2.TrafficGetResponse]  # type: ignore[assignment]
+    """Returns traffic policies, sorted by service name."""
+    Explain: _aio.UnaryUnaryMultiCallable[_traffic_pb2.TrafficExplainRequest, _traffic_pb2.TrafficExplainResponse]  # type: ignore[assignment]
+    """Explains where a call would be routed now, and why. No call is made."""
+    Watch: _aio.UnaryStreamMultiCallable[_traffic_pb2.TrafficWatchRequest, _traffic_pb2.TrafficWatchResponse]  # type: ignore[assignment]
+    """Streams the current policies, an end-of-snapshot marker, and then each change."""
+    Subscribers: _aio.UnaryUnaryMultiCallable[_traffic_pb2.TrafficSubscribersRequest, _traffic_pb2.TrafficSubscribersResponse]  # type: ignore[assignment]
+    """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
+    they apply. The caller needs write permission on the policies.
+    """
+
+class TrafficServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.traffic_pb2.TrafficGetRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.traffic_pb2.TrafficGetResponse:
+        request: _traffic_pb2.TrafficGetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_traffic_pb2.TrafficGetResponse, _abc.Awaitable[_traffic_pb2.TrafficGetResponse]]:
         """Returns traffic policies, sorted by service name."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Explain(
         self,
-        request: store_client.v1.traffic_pb2.TrafficExplainRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.traffic_pb2.TrafficExplainResponse:
+        request: _traffic_pb2.TrafficExplainRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_traffic_pb2.TrafficExplainResponse, _abc.Awaitable[_traffic_pb2.TrafficExplainResponse]]:
         """Explains where a call would be routed now, and why. No call is made."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Watch(
         self,
-        request: store_client.v1.traffic_pb2.TrafficWatchRequest,
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.traffic_pb2.TrafficWatchResponse]:
+        request: _traffic_pb2.TrafficWatchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_traffic_pb2.TrafficWatchResponse], _abc.AsyncIterator[_traffic_pb2.TrafficWatchResponse]]:
         """Streams the current policies, an end-of-snapshot marker, and then each change."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Subscribers(
         self,
-        request: store_client.v1.traffic_pb2.TrafficSubscribersRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.traffic_pb2.TrafficSubscribersResponse:
+        request: _traffic_pb2.TrafficSubscribersRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_traffic_pb2.TrafficSubscribersResponse, _abc.Awaitable[_traffic_pb2.TrafficSubscribersResponse]]:
         """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
         they apply. The caller needs write permission on the policies.
         """
 
-def add_TrafficServicer_to_server(servicer: TrafficServicer, server: grpc.Server) -> None: ...
+def add_TrafficServicer_to_server(servicer: TrafficServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -6,159 +6,177 @@ The watch service: streams every change to the selected keys, in order and witho
 Watches are ordered, unique, reliable (gap-free), atomic per revision, resumable from any revision that has not been
 compacted, and bookmarkable through progress notifications. See docs/reference/guarantees.md.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
-@typing_extensions.final
-class WatchRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CREATE_FIELD_NUMBER: builtins.int
-    CANCEL_FIELD_NUMBER: builtins.int
-    PROGRESS_FIELD_NUMBER: builtins.int
-    @property
-    def create(self) -> global___WatchCreate: ...
-    @property
-    def cancel(self) -> global___WatchCancel: ...
-    @property
-    def progress(self) -> global___WatchProgressRequest:
+    CREATE_FIELD_NUMBER: _builtins.int
+    CANCEL_FIELD_NUMBER: _builtins.int
+    PROGRESS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def create(self) -> Global___WatchCreate: ...
+    @_builtins.property
+    def cancel(self) -> Global___WatchCancel: ...
+    @_builtins.property
+    def progress(self) -> Global___WatchProgressRequest:
         """Requests a progress notification for one watch or for all."""
+
     def __init__(
         self,
         *,
-        create: global___WatchCreate | None = ...,
-        cancel: global___WatchCancel | None = ...,
-        progress: global___WatchProgressRequest | None = ...,
+        create: Global___WatchCreate | None = ...,
+        cancel: Global___WatchCancel | None = ...,
+        progress: Global___WatchProgressRequest | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["cancel", b"cancel", "create", b"create", "progress", b"progress", "request", b"request"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["cancel", b"cancel", "create", b"create", "progress", b"progress", "request", b"request"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["request", b"request"]) -> typing_extensions.Literal["create", "cancel", "progress"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["cancel", b"cancel", "create", b"create", "progress", b"progress", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cancel", b"cancel", "create", b"create", "progress", b"progress", "request", b"request"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_request: _TypeAlias = _typing.Literal["create", "cancel", "progress"]  # noqa: Y015
+    _WhichOneofArgType_request: _TypeAlias = _typing.Literal["request", b"request"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_request) -> _WhichOneofReturnType_request | None: ...
 
-global___WatchRequest = WatchRequest
+Global___WatchRequest: _TypeAlias = WatchRequest  # noqa: Y015
 
-@typing_extensions.final
-class WatchCreate(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchCreate(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    WATCH_ID_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    KEYS_FIELD_NUMBER: builtins.int
-    START_REVISION_FIELD_NUMBER: builtins.int
-    NO_PUT_FIELD_NUMBER: builtins.int
-    NO_DELETE_FIELD_NUMBER: builtins.int
-    PREVIOUS_FIELD_NUMBER: builtins.int
-    PROGRESS_INTERVAL_MS_FIELD_NUMBER: builtins.int
-    FRAGMENT_FIELD_NUMBER: builtins.int
-    SNAPSHOT_FIELD_NUMBER: builtins.int
-    watch_id: builtins.int
+    WATCH_ID_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    START_REVISION_FIELD_NUMBER: _builtins.int
+    NO_PUT_FIELD_NUMBER: _builtins.int
+    NO_DELETE_FIELD_NUMBER: _builtins.int
+    PREVIOUS_FIELD_NUMBER: _builtins.int
+    PROGRESS_INTERVAL_MS_FIELD_NUMBER: _builtins.int
+    FRAGMENT_FIELD_NUMBER: _builtins.int
+    SNAPSHOT_FIELD_NUMBER: _builtins.int
+    watch_id: _builtins.int
     """Id of the watch within the stream, chosen by the client, greater than 0; 0 lets the server choose. If the id is in
     use, the server sends `canceled` with DUPLICATE_WATCH for that id, and the existing watch continues.
     """
-    namespace: builtins.str
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def keys(self) -> store_client.v1.common_pb2.KeySelector:
-        """The keys to watch."""
-    start_revision: builtins.int
+    start_revision: _builtins.int
     """First revision to send events for, inclusive; 0 means the one after the current revision. A watch on a future
     revision waits for it. Below the compaction revision, the watch is canceled with COMPACTED and the compaction
     revision. Must be 0 with snapshot.
     """
-    no_put: builtins.bool
+    no_put: _builtins.bool
     """Omits PUT events."""
-    no_delete: builtins.bool
+    no_delete: _builtins.bool
     """Omits DELETE events."""
-    previous: builtins.bool
+    previous: _builtins.bool
     """Includes the previous entry in each event, unless it has been compacted."""
-    progress_interval_ms: builtins.int
+    progress_interval_ms: _builtins.int
     """Sends a progress notification after this long without events, 100 ms to 1 hour; 0 means never."""
-    fragment: builtins.bool
+    fragment: _builtins.bool
     """Allows the events of one large revision to be split over several responses (see WatchResponse.fragment). If false,
     only revisions larger than 4 MiB are split.
     """
-    snapshot: builtins.bool
+    snapshot: _builtins.bool
     """First sends the current entries (`snapshot_entries`, in one or more responses), then a `snapshot_complete` marker
     with their revision, and then every event after that revision.
     """
+    @_builtins.property
+    def keys(self) -> _common_pb2.KeySelector:
+        """The keys to watch."""
+
     def __init__(
         self,
         *,
-        watch_id: builtins.int = ...,
-        namespace: builtins.str = ...,
-        keys: store_client.v1.common_pb2.KeySelector | None = ...,
-        start_revision: builtins.int = ...,
-        no_put: builtins.bool = ...,
-        no_delete: builtins.bool = ...,
-        previous: builtins.bool = ...,
-        progress_interval_ms: builtins.int = ...,
-        fragment: builtins.bool = ...,
-        snapshot: builtins.bool = ...,
+        watch_id: _builtins.int = ...,
+        namespace: _builtins.str = ...,
+        keys: _common_pb2.KeySelector | None = ...,
+        start_revision: _builtins.int = ...,
+        no_put: _builtins.bool = ...,
+        no_delete: _builtins.bool = ...,
+        previous: _builtins.bool = ...,
+        progress_interval_ms: _builtins.int = ...,
+        fragment: _builtins.bool = ...,
+        snapshot: _builtins.bool = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["keys", b"keys"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["fragment", b"fragment", "keys", b"keys", "namespace", b"namespace", "no_delete", b"no_delete", "no_put", b"no_put", "previous", b"previous", "progress_interval_ms", b"progress_interval_ms", "snapshot", b"snapshot", "start_revision", b"start_revision", "watch_id", b"watch_id"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["fragment", b"fragment", "keys", b"keys", "namespace", b"namespace", "no_delete", b"no_delete", "no_put", b"no_put", "previous", b"previous", "progress_interval_ms", b"progress_interval_ms", "snapshot", b"snapshot", "start_revision", b"start_revision", "watch_id", b"watch_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchCreate = WatchCreate
+Global___WatchCreate: _TypeAlias = WatchCreate  # noqa: Y015
 
-@typing_extensions.final
-class WatchCancel(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchCancel(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    WATCH_ID_FIELD_NUMBER: builtins.int
-    watch_id: builtins.int
+    WATCH_ID_FIELD_NUMBER: _builtins.int
+    watch_id: _builtins.int
     """The watch to cancel. The server confirms with `canceled` and the reason CANCELED. An unknown id gives
     NOT_FOUND/WATCH_NOT_FOUND, and does not affect other watches.
     """
     def __init__(
         self,
         *,
-        watch_id: builtins.int = ...,
+        watch_id: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["watch_id", b"watch_id"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["watch_id", b"watch_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchCancel = WatchCancel
+Global___WatchCancel: _TypeAlias = WatchCancel  # noqa: Y015
 
-@typing_extensions.final
-class WatchProgressRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchProgressRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    WATCH_ID_FIELD_NUMBER: builtins.int
-    watch_id: builtins.int
+    WATCH_ID_FIELD_NUMBER: _builtins.int
+    watch_id: _builtins.int
     """The watch to report on; 0 means all watches of the stream. Each watch responds when it has caught up."""
     def __init__(
         self,
         *,
-        watch_id: builtins.int = ...,
+        watch_id: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["watch_id", b"watch_id"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["watch_id", b"watch_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchProgressRequest = WatchProgressRequest
+Global___WatchProgressRequest: _TypeAlias = WatchProgressRequest  # noqa: Y015
 
-@typing_extensions.final
-class Event(google.protobuf.message.Message):
+@_typing.final
+class Event(_message.Message):
     """One change of one key."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _Type:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _TypeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[Event._Type.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _TypeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[Event._Type.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         TYPE_PUT: Event._Type.ValueType  # 0
         TYPE_DELETE: Event._Type.ValueType  # 1
 
@@ -166,153 +184,184 @@ class Event(google.protobuf.message.Message):
     TYPE_PUT: Event.Type.ValueType  # 0
     TYPE_DELETE: Event.Type.ValueType  # 1
 
-    TYPE_FIELD_NUMBER: builtins.int
-    ENTRY_FIELD_NUMBER: builtins.int
-    PREVIOUS_FIELD_NUMBER: builtins.int
-    type: global___Event.Type.ValueType
-    @property
-    def entry(self) -> store_client.v1.common_pb2.KeyValue:
+    TYPE_FIELD_NUMBER: _builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    PREVIOUS_FIELD_NUMBER: _builtins.int
+    type: Global___Event.Type.ValueType
+    @_builtins.property
+    def entry(self) -> _common_pb2.KeyValue:
         """PUT: the new entry. DELETE: key, and mod_revision, modified_at_ms and modified_by of the deletion."""
-    @property
-    def previous(self) -> store_client.v1.common_pb2.KeyValue:
+
+    @_builtins.property
+    def previous(self) -> _common_pb2.KeyValue:
         """The previous entry, if it was requested, existed and has not been compacted."""
+
     def __init__(
         self,
         *,
-        type: global___Event.Type.ValueType = ...,
-        entry: store_client.v1.common_pb2.KeyValue | None = ...,
-        previous: store_client.v1.common_pb2.KeyValue | None = ...,
+        type: Global___Event.Type.ValueType = ...,
+        entry: _common_pb2.KeyValue | None = ...,
+        previous: _common_pb2.KeyValue | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_previous", b"_previous", "entry", b"entry", "previous", b"previous"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_previous", b"_previous", "entry", b"entry", "previous", b"previous", "type", b"type"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_previous", b"_previous"]) -> typing_extensions.Literal["previous"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_previous", b"_previous", "entry", b"entry", "previous", b"previous"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous", b"_previous", "entry", b"entry", "previous", b"previous", "type", b"type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__previous: _TypeAlias = _typing.Literal["previous"]  # noqa: Y015
+    _WhichOneofArgType__previous: _TypeAlias = _typing.Literal["_previous", b"_previous"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__previous) -> _WhichOneofReturnType__previous | None: ...
 
-global___Event = Event
+Global___Event: _TypeAlias = Event  # noqa: Y015
 
-@typing_extensions.final
-class WatchResponse(google.protobuf.message.Message):
+@_typing.final
+class WatchResponse(_message.Message):
     """Exactly one of: events, created, snapshot_entries, snapshot_complete, progress, lagging, canceled."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    WATCH_ID_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    EVENTS_FIELD_NUMBER: builtins.int
-    FRAGMENT_FIELD_NUMBER: builtins.int
-    CREATED_FIELD_NUMBER: builtins.int
-    SNAPSHOT_ENTRIES_FIELD_NUMBER: builtins.int
-    SNAPSHOT_COMPLETE_FIELD_NUMBER: builtins.int
-    PROGRESS_FIELD_NUMBER: builtins.int
-    LAGGING_FIELD_NUMBER: builtins.int
-    CANCELED_FIELD_NUMBER: builtins.int
-    watch_id: builtins.int
+    WATCH_ID_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    EVENTS_FIELD_NUMBER: _builtins.int
+    FRAGMENT_FIELD_NUMBER: _builtins.int
+    CREATED_FIELD_NUMBER: _builtins.int
+    SNAPSHOT_ENTRIES_FIELD_NUMBER: _builtins.int
+    SNAPSHOT_COMPLETE_FIELD_NUMBER: _builtins.int
+    PROGRESS_FIELD_NUMBER: _builtins.int
+    LAGGING_FIELD_NUMBER: _builtins.int
+    CANCELED_FIELD_NUMBER: _builtins.int
+    watch_id: _builtins.int
     """The watch that this response belongs to."""
-    revision: builtins.int
+    revision: _builtins.int
     """With this response, the watch has been sent all matching events up to and including this revision, unless
     `fragment` is set.
     """
-    @property
-    def events(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___Event]:
-        """Events of whole revisions, in revision order. Within a revision they are in transaction order."""
-    fragment: builtins.bool
+    fragment: _builtins.bool
     """More events of the last revision of this response follow in the next response of this watch."""
-    @property
-    def created(self) -> global___WatchCreated:
-        """Confirms that the watch was created. Always the first response of a watch."""
-    @property
-    def snapshot_entries(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[store_client.v1.common_pb2.KeyValue]:
-        """Entries of the snapshot, in ascending key order."""
-    snapshot_complete: builtins.bool
+    snapshot_complete: _builtins.bool
     """The snapshot is complete and reflects `revision`."""
-    progress: builtins.bool
+    progress: _builtins.bool
     """A progress notification: every event up to `revision` has been sent, and every later event has a greater revision."""
-    @property
-    def lagging(self) -> global___WatchLagging:
+    @_builtins.property
+    def events(self) -> _containers.RepeatedCompositeFieldContainer[Global___Event]:
+        """Events of whole revisions, in revision order. Within a revision they are in transaction order."""
+
+    @_builtins.property
+    def created(self) -> Global___WatchCreated:
+        """Confirms that the watch was created. Always the first response of a watch."""
+
+    @_builtins.property
+    def snapshot_entries(self) -> _containers.RepeatedCompositeFieldContainer[_common_pb2.KeyValue]:
+        """Entries of the snapshot, in ascending key order."""
+
+    @_builtins.property
+    def lagging(self) -> Global___WatchLagging:
         """The watch has fallen behind and now reads from the history. No events are lost."""
-    @property
-    def canceled(self) -> global___WatchCanceled:
+
+    @_builtins.property
+    def canceled(self) -> Global___WatchCanceled:
         """The watch has been canceled. Always the last response of a watch."""
+
     def __init__(
         self,
         *,
-        watch_id: builtins.int = ...,
-        revision: builtins.int = ...,
-        events: collections.abc.Iterable[global___Event] | None = ...,
-        fragment: builtins.bool = ...,
-        created: global___WatchCreated | None = ...,
-        snapshot_entries: collections.abc.Iterable[store_client.v1.common_pb2.KeyValue] | None = ...,
-        snapshot_complete: builtins.bool = ...,
-        progress: builtins.bool = ...,
-        lagging: global___WatchLagging | None = ...,
-        canceled: global___WatchCanceled | None = ...,
+        watch_id: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        events: _abc.Iterable[Global___Event] | None = ...,
+        fragment: _builtins.bool = ...,
+        created: Global___WatchCreated | None = ...,
+        snapshot_entries: _abc.Iterable[_common_pb2.KeyValue] | None = ...,
+        snapshot_complete: _builtins.bool = ...,
+        progress: _builtins.bool = ...,
+        lagging: Global___WatchLagging | None = ...,
+        canceled: Global___WatchCanceled | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_canceled", b"_canceled", "_created", b"_created", "_lagging", b"_lagging", "canceled", b"canceled", "created", b"created", "lagging", b"lagging"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_canceled", b"_canceled", "_created", b"_created", "_lagging", b"_lagging", "canceled", b"canceled", "created", b"created", "events", b"events", "fragment", b"fragment", "lagging", b"lagging", "progress", b"progress", "revision", b"revision", "snapshot_complete", b"snapshot_complete", "snapshot_entries", b"snapshot_entries", "watch_id", b"watch_id"]) -> None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_canceled", b"_canceled"]) -> typing_extensions.Literal["canceled"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_created", b"_created"]) -> typing_extensions.Literal["created"] | None: ...
-    @typing.overload
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_lagging", b"_lagging"]) -> typing_extensions.Literal["lagging"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_canceled", b"_canceled", "_created", b"_created", "_lagging", b"_lagging", "canceled", b"canceled", "created", b"created", "lagging", b"lagging"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_canceled", b"_canceled", "_created", b"_created", "_lagging", b"_lagging", "canceled", b"canceled", "created", b"created", "events", b"events", "fragment", b"fragment", "lagging", b"lagging", "progress", b"progress", "revision", b"revision", "snapshot_complete", b"snapshot_complete", "snapshot_entries", b"snapshot_entries", "watch_id", b"watch_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__canceled: _TypeAlias = _typing.Literal["canceled"]  # noqa: Y015
+    _WhichOneofArgType__canceled: _TypeAlias = _typing.Literal["_canceled", b"_canceled"]  # noqa: Y015
+    _WhichOneofReturnType__created: _TypeAlias = _typing.Literal["created"]  # noqa: Y015
+    _WhichOneofArgType__created: _TypeAlias = _typing.Literal["_created", b"_created"]  # noqa: Y015
+    _WhichOneofReturnType__lagging: _TypeAlias = _typing.Literal["lagging"]  # noqa: Y015
+    _WhichOneofArgType__lagging: _TypeAlias = _typing.Literal["_lagging", b"_lagging"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__canceled) -> _WhichOneofReturnType__canceled | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__created) -> _WhichOneofReturnType__created | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__lagging) -> _WhichOneofReturnType__lagging | None: ...
 
-global___WatchResponse = WatchResponse
+Global___WatchResponse: _TypeAlias = WatchResponse  # noqa: Y015
 
-@typing_extensions.final
-class WatchCreated(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchCreated(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    START_REVISION_FIELD_NUMBER: builtins.int
-    start_revision: builtins.int
+    START_REVISION_FIELD_NUMBER: _builtins.int
+    start_revision: _builtins.int
     """First revision whose events will be sent."""
     def __init__(
         self,
         *,
-        start_revision: builtins.int = ...,
+        start_revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["start_revision", b"start_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["start_revision", b"start_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchCreated = WatchCreated
+Global___WatchCreated: _TypeAlias = WatchCreated  # noqa: Y015
 
-@typing_extensions.final
-class WatchLagging(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchLagging(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    BEHIND_REVISION_FIELD_NUMBER: builtins.int
-    CURRENT_REVISION_FIELD_NUMBER: builtins.int
-    behind_revision: builtins.int
+    BEHIND_REVISION_FIELD_NUMBER: _builtins.int
+    CURRENT_REVISION_FIELD_NUMBER: _builtins.int
+    behind_revision: _builtins.int
     """The last revision that was sent on this watch."""
-    current_revision: builtins.int
+    current_revision: _builtins.int
     """The current revision of the member; the difference is how far the watch is behind."""
     def __init__(
         self,
         *,
-        behind_revision: builtins.int = ...,
-        current_revision: builtins.int = ...,
+        behind_revision: _builtins.int = ...,
+        current_revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["behind_revision", b"behind_revision", "current_revision", b"current_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["behind_revision", b"behind_revision", "current_revision", b"current_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchLagging = WatchLagging
+Global___WatchLagging: _TypeAlias = WatchLagging  # noqa: Y015
 
-@typing_extensions.final
-class WatchCanceled(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class WatchCanceled(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    REASON_FIELD_NUMBER: builtins.int
-    MESSAGE_FIELD_NUMBER: builtins.int
-    COMPACT_REVISION_FIELD_NUMBER: builtins.int
-    reason: builtins.str
+    REASON_FIELD_NUMBER: _builtins.int
+    MESSAGE_FIELD_NUMBER: _builtins.int
+    COMPACT_REVISION_FIELD_NUMBER: _builtins.int
+    reason: _builtins.str
     """A code of docs/reference/errors.md, such as CANCELED, COMPACTED or INVALID_ARGUMENT."""
-    message: builtins.str
+    message: _builtins.str
     """A human-readable description, with the offending value."""
-    compact_revision: builtins.int
+    compact_revision: _builtins.int
     """With COMPACTED, the compaction revision. Read the current state, then watch from its revision + 1."""
     def __init__(
         self,
         *,
-        reason: builtins.str = ...,
-        message: builtins.str = ...,
-        compact_revision: builtins.int = ...,
+        reason: _builtins.str = ...,
+        message: _builtins.str = ...,
+        compact_revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["compact_revision", b"compact_revision", "message", b"message", "reason", b"reason"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["compact_revision", b"compact_revision", "message", b"message", "reason", b"reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___WatchCanceled = WatchCanceled
+Global___WatchCanceled: _TypeAlias = WatchCanceled  # noqa: Y015

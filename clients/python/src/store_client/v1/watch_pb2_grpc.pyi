@@ -6,30 +6,57 @@ The watch service: streams every change to the selected keys, in order and witho
 Watches are ordered, unique, reliable (gap-free), atomic per revision, resumable from any revision that has not been
 compacted, and bookmarkable through progress notifications. See docs/reference/guarantees.md.
 """
-import abc
-import collections.abc
-import grpc
-import store_client.v1.watch_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import watch_pb2 as _watch_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class WatchStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Watch: grpc.StreamStreamMultiCallable[
-        store_client.v1.watch_pb2.WatchRequest,
-        store_client.v1.watch_pb2.WatchResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> WatchAsyncStub: ...
+    Watch: _grpc.StreamStreamMultiCallable[_watch_pb2.WatchRequest, _watch_pb2.WatchResponse]
     """One stream multiplexes up to 100,000 watches. A slow reader uses bounded memory: a watch that falls behind switches
     to reading from the history, and gets a `lagging` response.
     """
 
-class WatchServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class WatchAsyncStub(WatchStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Watch: _aio.StreamStreamMultiCallable[_watch_pb2.WatchRequest, _watch_pb2.WatchResponse]  # type: ignore[assignment]
+    """One stream multiplexes up to 100,000 watches. A slow reader uses bounded memory: a watch that falls behind switches
+    to reading from the history, and gets a `lagging` response.
+    """
+
+class WatchServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Watch(
         self,
-        request_iterator: collections.abc.Iterator[store_client.v1.watch_pb2.WatchRequest],
-        context: grpc.ServicerContext,
-    ) -> collections.abc.Iterator[store_client.v1.watch_pb2.WatchResponse]:
+        request_iterator: _MaybeAsyncIterator[_watch_pb2.WatchRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_watch_pb2.WatchResponse], _abc.AsyncIterator[_watch_pb2.WatchResponse]]:
         """One stream multiplexes up to 100,000 watches. A slow reader uses bounded memory: a watch that falls behind switches
         to reading from the history, and gets a `lagging` response.
         """
 
-def add_WatchServicer_to_server(servicer: WatchServicer, server: grpc.Server) -> None: ...
+def add_WatchServicer_to_server(servicer: WatchServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -4,29 +4,30 @@ isort:skip_file
 The xDS administration service: lists the connected xDS clients, the resources sent to them and their ACK or NACK
 state. The resources themselves are served over Envoy's xDS protocol; see docs/guides/xds.md.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _XdsClientType:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _XdsClientTypeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_XdsClientType.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _XdsClientTypeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_XdsClientType.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     XDS_CLIENT_TYPE_UNSPECIFIED: _XdsClientType.ValueType  # 0
     XDS_CLIENT_TYPE_GRPC: _XdsClientType.ValueType  # 1
     """A proxyless gRPC application."""
@@ -38,360 +39,403 @@ XDS_CLIENT_TYPE_UNSPECIFIED: XdsClientType.ValueType  # 0
 XDS_CLIENT_TYPE_GRPC: XdsClientType.ValueType  # 1
 """A proxyless gRPC application."""
 XDS_CLIENT_TYPE_ENVOY: XdsClientType.ValueType  # 2
-global___XdsClientType = XdsClientType
+Global___XdsClientType: _TypeAlias = XdsClientType  # noqa: Y015
 
-@typing_extensions.final
-class ListXdsClientsRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListXdsClientsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NODE_FIELD_NUMBER: builtins.int
-    REFUSED_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    WITH_METRICS_FIELD_NUMBER: builtins.int
-    node: builtins.str
+    NODE_FIELD_NUMBER: _builtins.int
+    REFUSED_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    WITH_METRICS_FIELD_NUMBER: _builtins.int
+    node: _builtins.str
     """Only clients with this node id; empty means all."""
-    refused: builtins.bool
+    refused: _builtins.bool
     """Only clients that rejected (NACKed) their last response."""
-    limit: builtins.int
+    limit: _builtins.int
     """Maximum number of clients, 1 to 10,000; 0 means 1,000."""
-    with_metrics: builtins.bool
+    with_metrics: _builtins.bool
     """Only proxies that serve metrics, without their `kinds`, `inbound` and `warnings`."""
     def __init__(
         self,
         *,
-        node: builtins.str = ...,
-        refused: builtins.bool = ...,
-        limit: builtins.int = ...,
-        with_metrics: builtins.bool = ...,
+        node: _builtins.str = ...,
+        refused: _builtins.bool = ...,
+        limit: _builtins.int = ...,
+        with_metrics: _builtins.bool = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["limit", b"limit", "node", b"node", "refused", b"refused", "with_metrics", b"with_metrics"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["limit", b"limit", "node", b"node", "refused", b"refused", "with_metrics", b"with_metrics"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListXdsClientsRequest = ListXdsClientsRequest
+Global___ListXdsClientsRequest: _TypeAlias = ListXdsClientsRequest  # noqa: Y015
 
-@typing_extensions.final
-class ListXdsClientsResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class ListXdsClientsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    CLIENTS_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    SILENT_MEMBERS_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def clients(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___XdsClient]:
-        """Sorted by node and member."""
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    CLIENTS_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    SILENT_MEMBERS_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if more clients match."""
-    @property
-    def silent_members(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def clients(self) -> _containers.RepeatedCompositeFieldContainer[Global___XdsClient]:
+        """Sorted by node and member."""
+
+    @_builtins.property
+    def silent_members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Members that did not respond. Their clients are missing from the list."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        clients: collections.abc.Iterable[global___XdsClient] | None = ...,
-        more: builtins.bool = ...,
-        silent_members: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        clients: _abc.Iterable[Global___XdsClient] | None = ...,
+        more: _builtins.bool = ...,
+        silent_members: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["clients", b"clients", "header", b"header", "more", b"more", "silent_members", b"silent_members"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["clients", b"clients", "header", b"header", "more", b"more", "silent_members", b"silent_members"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ListXdsClientsResponse = ListXdsClientsResponse
+Global___ListXdsClientsResponse: _TypeAlias = ListXdsClientsResponse  # noqa: Y015
 
-@typing_extensions.final
-class XdsClient(google.protobuf.message.Message):
+@_typing.final
+class XdsClient(_message.Message):
     """A client with an open stream."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NODE_FIELD_NUMBER: builtins.int
-    MEMBER_FIELD_NUMBER: builtins.int
-    ADDRESS_FIELD_NUMBER: builtins.int
-    PRINCIPAL_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    SOFTWARE_FIELD_NUMBER: builtins.int
-    GATEWAY_FIELD_NUMBER: builtins.int
-    DELTA_FIELD_NUMBER: builtins.int
-    CONNECTED_AT_MS_FIELD_NUMBER: builtins.int
-    KINDS_FIELD_NUMBER: builtins.int
-    SERVES_FIELD_NUMBER: builtins.int
-    INBOUND_FIELD_NUMBER: builtins.int
-    WARNINGS_FIELD_NUMBER: builtins.int
-    METRICS_FIELD_NUMBER: builtins.int
-    node: builtins.str
+    NODE_FIELD_NUMBER: _builtins.int
+    MEMBER_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    SOFTWARE_FIELD_NUMBER: _builtins.int
+    GATEWAY_FIELD_NUMBER: _builtins.int
+    DELTA_FIELD_NUMBER: _builtins.int
+    CONNECTED_AT_MS_FIELD_NUMBER: _builtins.int
+    KINDS_FIELD_NUMBER: _builtins.int
+    SERVES_FIELD_NUMBER: _builtins.int
+    INBOUND_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    METRICS_FIELD_NUMBER: _builtins.int
+    node: _builtins.str
     """The node id that the client reports."""
-    member: builtins.str
+    member: _builtins.str
     """The member that the client is connected to."""
-    address: builtins.str
+    address: _builtins.str
     """The client's IP address."""
-    principal: builtins.str
+    principal: _builtins.str
     """The authenticated principal; empty for anonymous."""
-    namespace: builtins.str
-    zone: builtins.str
-    region: builtins.str
-    software: builtins.str
+    namespace: _builtins.str
+    zone: _builtins.str
+    region: _builtins.str
+    software: _builtins.str
     """The client's user agent, such as "gRPC Java 1.85.1"."""
-    gateway: builtins.str
+    gateway: _builtins.str
     """The gateway that the client runs; empty for other clients."""
-    delta: builtins.bool
+    delta: _builtins.bool
     """True if the client uses delta (incremental) xDS."""
-    connected_at_ms: builtins.int
+    connected_at_ms: _builtins.int
     """In ms since 1970."""
-    @property
-    def kinds(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___XdsClientKind]: ...
-    serves: builtins.str
+    serves: _builtins.str
     """The service whose calls the client accepts, as a sidecar or as a gRPC server; empty if there is none."""
-    @property
-    def inbound(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The host:port addresses on which it accepts them."""
-    @property
-    def warnings(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The parts of traffic policies that this client cannot apply, and what happens instead. At most 10."""
-    metrics: builtins.str
+    metrics: _builtins.str
     """The host:port at which the proxy serves Prometheus metrics; empty if it serves none."""
+    @_builtins.property
+    def kinds(self) -> _containers.RepeatedCompositeFieldContainer[Global___XdsClientKind]: ...
+    @_builtins.property
+    def inbound(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The host:port addresses on which it accepts them."""
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The parts of traffic policies that this client cannot apply, and what happens instead. At most 10."""
+
     def __init__(
         self,
         *,
-        node: builtins.str = ...,
-        member: builtins.str = ...,
-        address: builtins.str = ...,
-        principal: builtins.str = ...,
-        namespace: builtins.str = ...,
-        zone: builtins.str = ...,
-        region: builtins.str = ...,
-        software: builtins.str = ...,
-        gateway: builtins.str = ...,
-        delta: builtins.bool = ...,
-        connected_at_ms: builtins.int = ...,
-        kinds: collections.abc.Iterable[global___XdsClientKind] | None = ...,
-        serves: builtins.str = ...,
-        inbound: collections.abc.Iterable[builtins.str] | None = ...,
-        warnings: collections.abc.Iterable[builtins.str] | None = ...,
-        metrics: builtins.str = ...,
+        node: _builtins.str = ...,
+        member: _builtins.str = ...,
+        address: _builtins.str = ...,
+        principal: _builtins.str = ...,
+        namespace: _builtins.str = ...,
+        zone: _builtins.str = ...,
+        region: _builtins.str = ...,
+        software: _builtins.str = ...,
+        gateway: _builtins.str = ...,
+        delta: _builtins.bool = ...,
+        connected_at_ms: _builtins.int = ...,
+        kinds: _abc.Iterable[Global___XdsClientKind] | None = ...,
+        serves: _builtins.str = ...,
+        inbound: _abc.Iterable[_builtins.str] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+        metrics: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["address", b"address", "connected_at_ms", b"connected_at_ms", "delta", b"delta", "gateway", b"gateway", "inbound", b"inbound", "kinds", b"kinds", "member", b"member", "metrics", b"metrics", "namespace", b"namespace", "node", b"node", "principal", b"principal", "region", b"region", "serves", b"serves", "software", b"software", "warnings", b"warnings", "zone", b"zone"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "connected_at_ms", b"connected_at_ms", "delta", b"delta", "gateway", b"gateway", "inbound", b"inbound", "kinds", b"kinds", "member", b"member", "metrics", b"metrics", "namespace", b"namespace", "node", b"node", "principal", b"principal", "region", b"region", "serves", b"serves", "software", b"software", "warnings", b"warnings", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsClient = XdsClient
+Global___XdsClient: _TypeAlias = XdsClient  # noqa: Y015
 
-@typing_extensions.final
-class XdsClientKind(google.protobuf.message.Message):
+@_typing.final
+class XdsClientKind(_message.Message):
     """A client's subscription to one resource type."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KIND_FIELD_NUMBER: builtins.int
-    RESOURCES_FIELD_NUMBER: builtins.int
-    SENT_REVISION_FIELD_NUMBER: builtins.int
-    ACKNOWLEDGED_REVISION_FIELD_NUMBER: builtins.int
-    REFUSAL_FIELD_NUMBER: builtins.int
-    REFUSED_AT_MS_FIELD_NUMBER: builtins.int
-    REJECTED_FIELD_NUMBER: builtins.int
-    kind: builtins.str
+    KIND_FIELD_NUMBER: _builtins.int
+    RESOURCES_FIELD_NUMBER: _builtins.int
+    SENT_REVISION_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGED_REVISION_FIELD_NUMBER: _builtins.int
+    REFUSAL_FIELD_NUMBER: _builtins.int
+    REFUSED_AT_MS_FIELD_NUMBER: _builtins.int
+    REJECTED_FIELD_NUMBER: _builtins.int
+    kind: _builtins.str
     """One of secrets, clusters, endpoints, listeners, filters, routes."""
-    resources: builtins.int
-    sent_revision: builtins.int
+    resources: _builtins.int
+    sent_revision: _builtins.int
     """Revision of the last response that was sent; 0 if there was none."""
-    acknowledged_revision: builtins.int
+    acknowledged_revision: _builtins.int
     """Revision of the last response that the client acknowledged (ACK)."""
-    refusal: builtins.str
+    refusal: _builtins.str
     """The client's error message if it rejected the last response (NACK); otherwise empty."""
-    refused_at_ms: builtins.int
+    refused_at_ms: _builtins.int
     """In ms since 1970."""
-    @property
-    def rejected(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def rejected(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The resources or policies that were found to cause rejections, such as "traffic policy of default/shop, version 3". At most
         10. The client is served everything else.
         """
+
     def __init__(
         self,
         *,
-        kind: builtins.str = ...,
-        resources: builtins.int = ...,
-        sent_revision: builtins.int = ...,
-        acknowledged_revision: builtins.int = ...,
-        refusal: builtins.str = ...,
-        refused_at_ms: builtins.int = ...,
-        rejected: collections.abc.Iterable[builtins.str] | None = ...,
+        kind: _builtins.str = ...,
+        resources: _builtins.int = ...,
+        sent_revision: _builtins.int = ...,
+        acknowledged_revision: _builtins.int = ...,
+        refusal: _builtins.str = ...,
+        refused_at_ms: _builtins.int = ...,
+        rejected: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["acknowledged_revision", b"acknowledged_revision", "kind", b"kind", "refusal", b"refusal", "refused_at_ms", b"refused_at_ms", "rejected", b"rejected", "resources", b"resources", "sent_revision", b"sent_revision"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_revision", b"acknowledged_revision", "kind", b"kind", "refusal", b"refusal", "refused_at_ms", b"refused_at_ms", "rejected", b"rejected", "resources", b"resources", "sent_revision", b"sent_revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsClientKind = XdsClientKind
+Global___XdsClientKind: _TypeAlias = XdsClientKind  # noqa: Y015
 
-@typing_extensions.final
-class XdsDumpRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsDumpRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NODE_FIELD_NUMBER: builtins.int
-    KIND_FIELD_NUMBER: builtins.int
-    AFTER_KIND_FIELD_NUMBER: builtins.int
-    AFTER_NAME_FIELD_NUMBER: builtins.int
-    node: builtins.str
+    NODE_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    AFTER_KIND_FIELD_NUMBER: _builtins.int
+    AFTER_NAME_FIELD_NUMBER: _builtins.int
+    node: _builtins.str
     """Node id of the client."""
-    kind: builtins.str
+    kind: _builtins.str
     """Only resources of this kind, see XdsClientKind; empty means all."""
-    after_kind: builtins.str
+    after_kind: _builtins.str
     """For the next page, pass these two fields from the previous response."""
-    after_name: builtins.str
+    after_name: _builtins.str
     def __init__(
         self,
         *,
-        node: builtins.str = ...,
-        kind: builtins.str = ...,
-        after_kind: builtins.str = ...,
-        after_name: builtins.str = ...,
+        node: _builtins.str = ...,
+        kind: _builtins.str = ...,
+        after_kind: _builtins.str = ...,
+        after_name: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after_kind", b"after_kind", "after_name", b"after_name", "kind", b"kind", "node", b"node"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_kind", b"after_kind", "after_name", b"after_name", "kind", b"kind", "node", b"node"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsDumpRequest = XdsDumpRequest
+Global___XdsDumpRequest: _TypeAlias = XdsDumpRequest  # noqa: Y015
 
-@typing_extensions.final
-class XdsDumpResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsDumpResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    RESOURCES_FIELD_NUMBER: builtins.int
-    MORE_FIELD_NUMBER: builtins.int
-    AFTER_KIND_FIELD_NUMBER: builtins.int
-    AFTER_NAME_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def resources(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___XdsResource]:
-        """Sorted by kind and name. Resources of services that the caller may not read are omitted."""
-    more: builtins.bool
+    HEADER_FIELD_NUMBER: _builtins.int
+    RESOURCES_FIELD_NUMBER: _builtins.int
+    MORE_FIELD_NUMBER: _builtins.int
+    AFTER_KIND_FIELD_NUMBER: _builtins.int
+    AFTER_NAME_FIELD_NUMBER: _builtins.int
+    more: _builtins.bool
     """True if more resources follow. Repeat the request with after_kind and after_name."""
-    after_kind: builtins.str
-    after_name: builtins.str
+    after_kind: _builtins.str
+    after_name: _builtins.str
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def resources(self) -> _containers.RepeatedCompositeFieldContainer[Global___XdsResource]:
+        """Sorted by kind and name. Resources of services that the caller may not read are omitted."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        resources: collections.abc.Iterable[global___XdsResource] | None = ...,
-        more: builtins.bool = ...,
-        after_kind: builtins.str = ...,
-        after_name: builtins.str = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        resources: _abc.Iterable[Global___XdsResource] | None = ...,
+        more: _builtins.bool = ...,
+        after_kind: _builtins.str = ...,
+        after_name: _builtins.str = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["after_kind", b"after_kind", "after_name", b"after_name", "header", b"header", "more", b"more", "resources", b"resources"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_kind", b"after_kind", "after_name", b"after_name", "header", b"header", "more", b"more", "resources", b"resources"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsDumpResponse = XdsDumpResponse
+Global___XdsDumpResponse: _TypeAlias = XdsDumpResponse  # noqa: Y015
 
-@typing_extensions.final
-class XdsResource(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsResource(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    KIND_FIELD_NUMBER: builtins.int
-    NAME_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    JSON_FIELD_NUMBER: builtins.int
-    kind: builtins.str
-    name: builtins.str
-    version: builtins.str
+    KIND_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    JSON_FIELD_NUMBER: _builtins.int
+    kind: _builtins.str
+    name: _builtins.str
+    version: _builtins.str
     """Derived from the content, so it is the same on all members."""
-    json: builtins.str
+    json: _builtins.str
     """The resource as JSON, with the field names of Envoy's API."""
     def __init__(
         self,
         *,
-        kind: builtins.str = ...,
-        name: builtins.str = ...,
-        version: builtins.str = ...,
-        json: builtins.str = ...,
+        kind: _builtins.str = ...,
+        name: _builtins.str = ...,
+        version: _builtins.str = ...,
+        json: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["json", b"json", "kind", b"kind", "name", b"name", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["json", b"json", "kind", b"kind", "name", b"name", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsResource = XdsResource
+Global___XdsResource: _TypeAlias = XdsResource  # noqa: Y015
 
-@typing_extensions.final
-class XdsRolloutRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsRolloutRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    GATEWAYS_FIELD_NUMBER: builtins.int
-    REVISION_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    GATEWAYS_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
     """Namespace; empty means "default"."""
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """The services whose traffic policies changed, and the gateways that changed. At least one name, and at most 64."""
-    @property
-    def gateways(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]: ...
-    revision: builtins.int
+    revision: _builtins.int
     """The revision of the change; 0 means whatever is published now."""
+    @_builtins.property
+    def services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The services whose traffic policies changed, and the gateways that changed. At least one name, and at most 64."""
+
+    @_builtins.property
+    def gateways(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        services: collections.abc.Iterable[builtins.str] | None = ...,
-        gateways: collections.abc.Iterable[builtins.str] | None = ...,
-        revision: builtins.int = ...,
+        namespace: _builtins.str = ...,
+        services: _abc.Iterable[_builtins.str] | None = ...,
+        gateways: _abc.Iterable[_builtins.str] | None = ...,
+        revision: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["gateways", b"gateways", "namespace", b"namespace", "revision", b"revision", "services", b"services"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["gateways", b"gateways", "namespace", b"namespace", "revision", b"revision", "services", b"services"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsRolloutRequest = XdsRolloutRequest
+Global___XdsRolloutRequest: _TypeAlias = XdsRolloutRequest  # noqa: Y015
 
-@typing_extensions.final
-class XdsRolloutResponse(google.protobuf.message.Message):
+@_typing.final
+class XdsRolloutResponse(_message.Message):
     """The state of a change among the clients that it concerns. The change is complete if `rejected` and `pending` are 0,
     and `silent_members` and `superseded` are empty.
     """
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    ACCEPTED_FIELD_NUMBER: builtins.int
-    REJECTED_FIELD_NUMBER: builtins.int
-    PENDING_FIELD_NUMBER: builtins.int
-    CLIENTS_FIELD_NUMBER: builtins.int
-    SILENT_MEMBERS_FIELD_NUMBER: builtins.int
-    SUPERSEDED_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    accepted: builtins.int
+    HEADER_FIELD_NUMBER: _builtins.int
+    ACCEPTED_FIELD_NUMBER: _builtins.int
+    REJECTED_FIELD_NUMBER: _builtins.int
+    PENDING_FIELD_NUMBER: _builtins.int
+    CLIENTS_FIELD_NUMBER: _builtins.int
+    SILENT_MEMBERS_FIELD_NUMBER: _builtins.int
+    SUPERSEDED_FIELD_NUMBER: _builtins.int
+    accepted: _builtins.int
     """Clients that have acknowledged (ACK) all that the change made Store send."""
-    rejected: builtins.int
+    rejected: _builtins.int
     """Clients that rejected (NACK) a part of it, including those that are served a fallback in its place."""
-    pending: builtins.int
+    pending: _builtins.int
     """Clients that have not been sent all of it yet, or have not replied."""
-    @property
-    def clients(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___XdsRolloutClient]:
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def clients(self) -> _containers.RepeatedCompositeFieldContainer[Global___XdsRolloutClient]:
         """Clients that rejected the change, then pending ones, then those that accepted it with notes. At most 100."""
-    @property
-    def silent_members(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def silent_members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Members that did not respond, or could not confirm that they have the change. Their clients are not counted."""
-    @property
-    def superseded(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def superseded(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The services and gateways that changed again after `revision`. The counts describe their newer versions."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        accepted: builtins.int = ...,
-        rejected: builtins.int = ...,
-        pending: builtins.int = ...,
-        clients: collections.abc.Iterable[global___XdsRolloutClient] | None = ...,
-        silent_members: collections.abc.Iterable[builtins.str] | None = ...,
-        superseded: collections.abc.Iterable[builtins.str] | None = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        accepted: _builtins.int = ...,
+        rejected: _builtins.int = ...,
+        pending: _builtins.int = ...,
+        clients: _abc.Iterable[Global___XdsRolloutClient] | None = ...,
+        silent_members: _abc.Iterable[_builtins.str] | None = ...,
+        superseded: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["accepted", b"accepted", "clients", b"clients", "header", b"header", "pending", b"pending", "rejected", b"rejected", "silent_members", b"silent_members", "superseded", b"superseded"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted", b"accepted", "clients", b"clients", "header", b"header", "pending", b"pending", "rejected", b"rejected", "silent_members", b"silent_members", "superseded", b"superseded"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsRolloutResponse = XdsRolloutResponse
+Global___XdsRolloutResponse: _TypeAlias = XdsRolloutResponse  # noqa: Y015
 
-@typing_extensions.final
-class XdsRolloutClient(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsRolloutClient(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
     class _State:
-        ValueType = typing.NewType("ValueType", builtins.int)
-        V: typing_extensions.TypeAlias = ValueType
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
 
-    class _StateEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[XdsRolloutClient._State.ValueType], builtins.type):  # noqa: F821
-        DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+    class _StateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[XdsRolloutClient._State.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
         STATE_UNSPECIFIED: XdsRolloutClient._State.ValueType  # 0
         STATE_REJECTED: XdsRolloutClient._State.ValueType  # 1
         STATE_PENDING: XdsRolloutClient._State.ValueType  # 2
@@ -403,228 +447,256 @@ class XdsRolloutClient(google.protobuf.message.Message):
     STATE_PENDING: XdsRolloutClient.State.ValueType  # 2
     STATE_ACCEPTED: XdsRolloutClient.State.ValueType  # 3
 
-    NODE_FIELD_NUMBER: builtins.int
-    MEMBER_FIELD_NUMBER: builtins.int
-    STATE_FIELD_NUMBER: builtins.int
-    REASON_FIELD_NUMBER: builtins.int
-    NOTES_FIELD_NUMBER: builtins.int
-    node: builtins.str
+    NODE_FIELD_NUMBER: _builtins.int
+    MEMBER_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    NOTES_FIELD_NUMBER: _builtins.int
+    node: _builtins.str
     """The node id that the client reports."""
-    member: builtins.str
+    member: _builtins.str
     """The member that the client is connected to."""
-    state: global___XdsRolloutClient.State.ValueType
-    reason: builtins.str
+    state: Global___XdsRolloutClient.State.ValueType
+    reason: _builtins.str
     """What the client rejected, and its error message. A message that may quote the configuration of other services is
     shown only to callers that may list clients.
     """
-    @property
-    def notes(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def notes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The parts of the change that this client cannot apply, although it accepts the rest."""
+
     def __init__(
         self,
         *,
-        node: builtins.str = ...,
-        member: builtins.str = ...,
-        state: global___XdsRolloutClient.State.ValueType = ...,
-        reason: builtins.str = ...,
-        notes: collections.abc.Iterable[builtins.str] | None = ...,
+        node: _builtins.str = ...,
+        member: _builtins.str = ...,
+        state: Global___XdsRolloutClient.State.ValueType = ...,
+        reason: _builtins.str = ...,
+        notes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["member", b"member", "node", b"node", "notes", b"notes", "reason", b"reason", "state", b"state"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["member", b"member", "node", b"node", "notes", b"notes", "reason", b"reason", "state", b"state"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsRolloutClient = XdsRolloutClient
+Global___XdsRolloutClient: _TypeAlias = XdsRolloutClient  # noqa: Y015
 
-@typing_extensions.final
-class XdsBootstrapRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsBootstrapRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    @typing_extensions.final
-    class LabelsEntry(google.protobuf.message.Message):
-        DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
 
-        KEY_FIELD_NUMBER: builtins.int
-        VALUE_FIELD_NUMBER: builtins.int
-        key: builtins.str
-        value: builtins.str
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
         def __init__(
             self,
             *,
-            key: builtins.str = ...,
-            value: builtins.str = ...,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
         ) -> None: ...
-        def ClearField(self, field_name: typing_extensions.Literal["key", b"key", "value", b"value"]) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-    TYPE_FIELD_NUMBER: builtins.int
-    NODE_FIELD_NUMBER: builtins.int
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    ZONE_FIELD_NUMBER: builtins.int
-    REGION_FIELD_NUMBER: builtins.int
-    ENDPOINTS_FIELD_NUMBER: builtins.int
-    CA_FILE_FIELD_NUMBER: builtins.int
-    CERT_FILE_FIELD_NUMBER: builtins.int
-    KEY_FILE_FIELD_NUMBER: builtins.int
-    LISTEN_FIELD_NUMBER: builtins.int
-    SERVICES_FIELD_NUMBER: builtins.int
-    APP_CERT_FILE_FIELD_NUMBER: builtins.int
-    APP_KEY_FILE_FIELD_NUMBER: builtins.int
-    APP_CA_FILE_FIELD_NUMBER: builtins.int
-    REFRESH_MS_FIELD_NUMBER: builtins.int
-    SERVES_FIELD_NUMBER: builtins.int
-    LABELS_FIELD_NUMBER: builtins.int
-    SERVER_NAME_FIELD_NUMBER: builtins.int
-    GATEWAY_FIELD_NUMBER: builtins.int
-    SEPARATE_MEMBERS_FIELD_NUMBER: builtins.int
-    APPS_FIELD_NUMBER: builtins.int
-    INBOUND_FIELD_NUMBER: builtins.int
-    TCP_FIELD_NUMBER: builtins.int
-    TELEMETRY_FIELD_NUMBER: builtins.int
-    type: global___XdsClientType.ValueType
-    node: builtins.str
+    TYPE_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    ENDPOINTS_FIELD_NUMBER: _builtins.int
+    CA_FILE_FIELD_NUMBER: _builtins.int
+    CERT_FILE_FIELD_NUMBER: _builtins.int
+    KEY_FILE_FIELD_NUMBER: _builtins.int
+    LISTEN_FIELD_NUMBER: _builtins.int
+    SERVICES_FIELD_NUMBER: _builtins.int
+    APP_CERT_FILE_FIELD_NUMBER: _builtins.int
+    APP_KEY_FILE_FIELD_NUMBER: _builtins.int
+    APP_CA_FILE_FIELD_NUMBER: _builtins.int
+    REFRESH_MS_FIELD_NUMBER: _builtins.int
+    SERVES_FIELD_NUMBER: _builtins.int
+    LABELS_FIELD_NUMBER: _builtins.int
+    SERVER_NAME_FIELD_NUMBER: _builtins.int
+    GATEWAY_FIELD_NUMBER: _builtins.int
+    SEPARATE_MEMBERS_FIELD_NUMBER: _builtins.int
+    APPS_FIELD_NUMBER: _builtins.int
+    INBOUND_FIELD_NUMBER: _builtins.int
+    TCP_FIELD_NUMBER: _builtins.int
+    TELEMETRY_FIELD_NUMBER: _builtins.int
+    type: Global___XdsClientType.ValueType
+    node: _builtins.str
     """The client's node id, 1 to 128 characters."""
-    namespace: builtins.str
+    namespace: _builtins.str
     """Namespace for service names that have none; empty means "default"."""
-    zone: builtins.str
-    region: builtins.str
-    @property
-    def endpoints(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """host:port of the members, as the client reaches them; empty means the addresses that the members advertise."""
-    ca_file: builtins.str
+    zone: _builtins.str
+    region: _builtins.str
+    ca_file: _builtins.str
     """For TLS: paths on the client's machine. `system` means the client's default CAs. If none is set, connections are
     plaintext.
     """
-    cert_file: builtins.str
-    key_file: builtins.str
-    listen: builtins.str
+    cert_file: _builtins.str
+    key_file: _builtins.str
+    listen: _builtins.str
     """For Envoy: the host:port to listen on; empty means 127.0.0.1:15001."""
-    @property
-    def services(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """For Envoy: the services to route to, at most 1,000; empty means all services of the namespace."""
-    app_cert_file: builtins.str
+    app_cert_file: _builtins.str
     """For gRPC: paths on the client's machine of the certificate that it presents to other applications, its key, and the
     CAs of those applications. Without them, the client cannot use mutual TLS.
     """
-    app_key_file: builtins.str
-    app_ca_file: builtins.str
-    refresh_ms: builtins.int
+    app_key_file: _builtins.str
+    app_ca_file: _builtins.str
+    refresh_ms: _builtins.int
     """How often the client checks these files for changes, 1 s to 1 h; 0 means a minute."""
-    serves: builtins.str
+    serves: _builtins.str
     """The service that the application is an instance of, if xDS should also configure its server (gRPC) or an inbound
     listener in front of it (Envoy, with `apps`).
     """
-    @property
-    def labels(self) -> google.protobuf.internal.containers.ScalarMap[builtins.str, builtins.str]:
-        """Labels by which canary releases of traffic policies can select the client, in addition to its node id and address."""
-    server_name: builtins.str
+    server_name: _builtins.str
     """For Envoy with TLS: the name to expect in the members' certificates; empty means the host that it connects to."""
-    gateway: builtins.str
+    gateway: _builtins.str
     """For Envoy: the gateway that it runs. It then has that gateway's listeners, and none for local applications."""
-    separate_members: builtins.bool
+    separate_members: _builtins.bool
     """For gRPC: leave out the first server entry, which lists all members as one `ipv4:` target. Needed for Go and Java clients
     that are too old to fall back to the next entry.
     """
-    @property
-    def apps(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+    @_builtins.property
+    def endpoints(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """host:port of the members, as the client reaches them; empty means the addresses that the members advertise."""
+
+    @_builtins.property
+    def services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """For Envoy: the services to route to, at most 1,000; empty means all services of the namespace."""
+
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """Labels by which canary releases of traffic policies can select the client, in addition to its node id and address."""
+
+    @_builtins.property
+    def apps(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """For Envoy with `serves`: where the local application listens, as [PROTOCOL://][HOST:]PORT; at most 16. The protocol
         is http (the default), http2, grpc or tcp, and the default host is 127.0.0.1.
         """
-    @property
-    def inbound(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def inbound(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """For each of `apps`, the [IP:]PORT on which the sidecar accepts its calls. The default IP is 0.0.0.0, and the default
         ports are 15006, 15007 and so on.
         """
-    @property
-    def tcp(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
+
+    @_builtins.property
+    def tcp(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """For Envoy: local ports that lead to TCP services, as [IP:]PORT=SERVICE; at most 256. The default IP is 127.0.0.1.
         SERVICE can also be NAMESPACE/SERVICE or NAMESPACE/SERVICE/PORT, and can end with #SUBSET.
         """
-    @property
-    def telemetry(self) -> global___XdsTelemetry:
+
+    @_builtins.property
+    def telemetry(self) -> Global___XdsTelemetry:
         """For Envoy: access logs, metrics and traces; absent means none."""
+
     def __init__(
         self,
         *,
-        type: global___XdsClientType.ValueType = ...,
-        node: builtins.str = ...,
-        namespace: builtins.str = ...,
-        zone: builtins.str = ...,
-        region: builtins.str = ...,
-        endpoints: collections.abc.Iterable[builtins.str] | None = ...,
-        ca_file: builtins.str = ...,
-        cert_file: builtins.str = ...,
-        key_file: builtins.str = ...,
-        listen: builtins.str = ...,
-        services: collections.abc.Iterable[builtins.str] | None = ...,
-        app_cert_file: builtins.str = ...,
-        app_key_file: builtins.str = ...,
-        app_ca_file: builtins.str = ...,
-        refresh_ms: builtins.int = ...,
-        serves: builtins.str = ...,
-        labels: collections.abc.Mapping[builtins.str, builtins.str] | None = ...,
-        server_name: builtins.str = ...,
-        gateway: builtins.str = ...,
-        separate_members: builtins.bool = ...,
-        apps: collections.abc.Iterable[builtins.str] | None = ...,
-        inbound: collections.abc.Iterable[builtins.str] | None = ...,
-        tcp: collections.abc.Iterable[builtins.str] | None = ...,
-        telemetry: global___XdsTelemetry | None = ...,
+        type: Global___XdsClientType.ValueType = ...,
+        node: _builtins.str = ...,
+        namespace: _builtins.str = ...,
+        zone: _builtins.str = ...,
+        region: _builtins.str = ...,
+        endpoints: _abc.Iterable[_builtins.str] | None = ...,
+        ca_file: _builtins.str = ...,
+        cert_file: _builtins.str = ...,
+        key_file: _builtins.str = ...,
+        listen: _builtins.str = ...,
+        services: _abc.Iterable[_builtins.str] | None = ...,
+        app_cert_file: _builtins.str = ...,
+        app_key_file: _builtins.str = ...,
+        app_ca_file: _builtins.str = ...,
+        refresh_ms: _builtins.int = ...,
+        serves: _builtins.str = ...,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        server_name: _builtins.str = ...,
+        gateway: _builtins.str = ...,
+        separate_members: _builtins.bool = ...,
+        apps: _abc.Iterable[_builtins.str] | None = ...,
+        inbound: _abc.Iterable[_builtins.str] | None = ...,
+        tcp: _abc.Iterable[_builtins.str] | None = ...,
+        telemetry: Global___XdsTelemetry | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["telemetry", b"telemetry"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["app_ca_file", b"app_ca_file", "app_cert_file", b"app_cert_file", "app_key_file", b"app_key_file", "apps", b"apps", "ca_file", b"ca_file", "cert_file", b"cert_file", "endpoints", b"endpoints", "gateway", b"gateway", "inbound", b"inbound", "key_file", b"key_file", "labels", b"labels", "listen", b"listen", "namespace", b"namespace", "node", b"node", "refresh_ms", b"refresh_ms", "region", b"region", "separate_members", b"separate_members", "server_name", b"server_name", "serves", b"serves", "services", b"services", "tcp", b"tcp", "telemetry", b"telemetry", "type", b"type", "zone", b"zone"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["telemetry", b"telemetry"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_ca_file", b"app_ca_file", "app_cert_file", b"app_cert_file", "app_key_file", b"app_key_file", "apps", b"apps", "ca_file", b"ca_file", "cert_file", b"cert_file", "endpoints", b"endpoints", "gateway", b"gateway", "inbound", b"inbound", "key_file", b"key_file", "labels", b"labels", "listen", b"listen", "namespace", b"namespace", "node", b"node", "refresh_ms", b"refresh_ms", "region", b"region", "separate_members", b"separate_members", "server_name", b"server_name", "serves", b"serves", "services", b"services", "tcp", b"tcp", "telemetry", b"telemetry", "type", b"type", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsBootstrapRequest = XdsBootstrapRequest
+Global___XdsBootstrapRequest: _TypeAlias = XdsBootstrapRequest  # noqa: Y015
 
-@typing_extensions.final
-class XdsTelemetry(google.protobuf.message.Message):
+@_typing.final
+class XdsTelemetry(_message.Message):
     """The telemetry of one proxy; see docs/guides/proxy-observability.md. Paths are on the proxy's machine."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    ACCESS_LOGS_FIELD_NUMBER: builtins.int
-    METRICS_FIELD_NUMBER: builtins.int
-    ADMIN_SOCKET_FIELD_NUMBER: builtins.int
-    OTLP_FIELD_NUMBER: builtins.int
-    OTLP_CA_FILE_FIELD_NUMBER: builtins.int
-    TRACE_RATIO_FIELD_NUMBER: builtins.int
-    @property
-    def access_logs(self) -> google.protobuf.internal.containers.RepeatedScalarFieldContainer[builtins.str]:
-        """Where access logs go: "stdout", "otlp" or the absolute path of a file. At most 4."""
-    metrics: builtins.str
+    ACCESS_LOGS_FIELD_NUMBER: _builtins.int
+    METRICS_FIELD_NUMBER: _builtins.int
+    ADMIN_SOCKET_FIELD_NUMBER: _builtins.int
+    OTLP_FIELD_NUMBER: _builtins.int
+    OTLP_CA_FILE_FIELD_NUMBER: _builtins.int
+    TRACE_RATIO_FIELD_NUMBER: _builtins.int
+    metrics: _builtins.str
     """The [IP:]PORT on which the proxy serves Prometheus metrics; empty for none. The default IP is 0.0.0.0."""
-    admin_socket: builtins.str
+    admin_socket: _builtins.str
     """With `metrics`: the path of the Unix socket of Envoy's admin interface; empty means one in /tmp."""
-    otlp: builtins.str
+    otlp: _builtins.str
     """The OTLP/gRPC collector of traces and access logs, as [http[s]://]HOST:PORT; empty for none."""
-    otlp_ca_file: builtins.str
+    otlp_ca_file: _builtins.str
     """For an https collector: the file with its CAs; empty means those of the system."""
-    trace_ratio: builtins.float
+    trace_ratio: _builtins.float
     """With `otlp`: the share of requests without a trace that start one, 0 to 1. Absent means 1."""
+    @_builtins.property
+    def access_logs(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Where access logs go: "stdout", "otlp" or the absolute path of a file. At most 4."""
+
     def __init__(
         self,
         *,
-        access_logs: collections.abc.Iterable[builtins.str] | None = ...,
-        metrics: builtins.str = ...,
-        admin_socket: builtins.str = ...,
-        otlp: builtins.str = ...,
-        otlp_ca_file: builtins.str = ...,
-        trace_ratio: builtins.float | None = ...,
+        access_logs: _abc.Iterable[_builtins.str] | None = ...,
+        metrics: _builtins.str = ...,
+        admin_socket: _builtins.str = ...,
+        otlp: _builtins.str = ...,
+        otlp_ca_file: _builtins.str = ...,
+        trace_ratio: _builtins.float | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_trace_ratio", b"_trace_ratio", "trace_ratio", b"trace_ratio"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_trace_ratio", b"_trace_ratio", "access_logs", b"access_logs", "admin_socket", b"admin_socket", "metrics", b"metrics", "otlp", b"otlp", "otlp_ca_file", b"otlp_ca_file", "trace_ratio", b"trace_ratio"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_trace_ratio", b"_trace_ratio"]) -> typing_extensions.Literal["trace_ratio"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_trace_ratio", b"_trace_ratio", "trace_ratio", b"trace_ratio"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_trace_ratio", b"_trace_ratio", "access_logs", b"access_logs", "admin_socket", b"admin_socket", "metrics", b"metrics", "otlp", b"otlp", "otlp_ca_file", b"otlp_ca_file", "trace_ratio", b"trace_ratio"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__trace_ratio: _TypeAlias = _typing.Literal["trace_ratio"]  # noqa: Y015
+    _WhichOneofArgType__trace_ratio: _TypeAlias = _typing.Literal["_trace_ratio", b"_trace_ratio"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__trace_ratio) -> _WhichOneofReturnType__trace_ratio | None: ...
 
-global___XdsTelemetry = XdsTelemetry
+Global___XdsTelemetry: _TypeAlias = XdsTelemetry  # noqa: Y015
 
-@typing_extensions.final
-class XdsBootstrapResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class XdsBootstrapResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    TEXT_FIELD_NUMBER: builtins.int
-    text: builtins.str
+    TEXT_FIELD_NUMBER: _builtins.int
+    text: _builtins.str
     """The content of the file."""
     def __init__(
         self,
         *,
-        text: builtins.str = ...,
+        text: _builtins.str = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["text", b"text"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___XdsBootstrapResponse = XdsBootstrapResponse
+Global___XdsBootstrapResponse: _TypeAlias = XdsBootstrapResponse  # noqa: Y015

@@ -4,65 +4,93 @@ isort:skip_file
 The xDS administration service: lists the connected xDS clients, the resources sent to them and their ACK or NACK
 state. The resources themselves are served over Envoy's xDS protocol; see docs/guides/xds.md.
 """
-import abc
-import grpc
-import store_client.v1.xds_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import xds_pb2 as _xds_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class XdsStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    ListClients: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.xds_pb2.ListXdsClientsRequest,
-        store_client.v1.xds_pb2.ListXdsClientsResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> XdsAsyncStub: ...
+    ListClients: _grpc.UnaryUnaryMultiCallable[_xds_pb2.ListXdsClientsRequest, _xds_pb2.ListXdsClientsResponse]
     """Lists the xDS clients of all members: gRPC applications and proxies."""
-    Dump: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.xds_pb2.XdsDumpRequest,
-        store_client.v1.xds_pb2.XdsDumpResponse,
-    ]
+    Dump: _grpc.UnaryUnaryMultiCallable[_xds_pb2.XdsDumpRequest, _xds_pb2.XdsDumpResponse]
     """Returns the resources that were sent to a client, in pages."""
-    Bootstrap: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.xds_pb2.XdsBootstrapRequest,
-        store_client.v1.xds_pb2.XdsBootstrapResponse,
-    ]
+    Bootstrap: _grpc.UnaryUnaryMultiCallable[_xds_pb2.XdsBootstrapRequest, _xds_pb2.XdsBootstrapResponse]
     """Generates a bootstrap file for a client."""
-    Rollout: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.xds_pb2.XdsRolloutRequest,
-        store_client.v1.xds_pb2.XdsRolloutResponse,
-    ]
+    Rollout: _grpc.UnaryUnaryMultiCallable[_xds_pb2.XdsRolloutRequest, _xds_pb2.XdsRolloutResponse]
     """Reports whether the connected clients of all members have accepted a change of traffic policies or gateways. It
     returns the current state and does not wait for clients. The caller needs read permission on the named entries.
     """
 
-class XdsServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class XdsAsyncStub(XdsStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    ListClients: _aio.UnaryUnaryMultiCallable[_xds_pb2.ListXdsClientsRequest, _xds_pb2.ListXdsClientsResponse]  # type: ignore[assignment]
+    """Lists the xDS clients of all members: gRPC applications and proxies."""
+    Dump: _aio.UnaryUnaryMultiCallable[_xds_pb2.XdsDumpRequest, _xds_pb2.XdsDumpResponse]  # type: ignore[assignment]
+    """Returns the resources that were sent to a client, in pages."""
+    Bootstrap: _aio.UnaryUnaryMultiCallable[_xds_pb2.XdsBootstrapRequest, _xds_pb2.XdsBootstrapResponse]  # type: ignore[assignment]
+    """Generates a bootstrap file for a client."""
+    Rollout: _aio.UnaryUnaryMultiCallable[_xds_pb2.XdsRolloutRequest, _xds_pb2.XdsRolloutResponse]  # type: ignore[assignment]
+    """Reports whether the connected clients of all members have accepted a change of traffic policies or gateways. It
+    returns the current state and does not wait for clients. The caller needs read permission on the named entries.
+    """
+
+class XdsServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def ListClients(
         self,
-        request: store_client.v1.xds_pb2.ListXdsClientsRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.xds_pb2.ListXdsClientsResponse:
+        request: _xds_pb2.ListXdsClientsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_xds_pb2.ListXdsClientsResponse, _abc.Awaitable[_xds_pb2.ListXdsClientsResponse]]:
         """Lists the xDS clients of all members: gRPC applications and proxies."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Dump(
         self,
-        request: store_client.v1.xds_pb2.XdsDumpRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.xds_pb2.XdsDumpResponse:
+        request: _xds_pb2.XdsDumpRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_xds_pb2.XdsDumpResponse, _abc.Awaitable[_xds_pb2.XdsDumpResponse]]:
         """Returns the resources that were sent to a client, in pages."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Bootstrap(
         self,
-        request: store_client.v1.xds_pb2.XdsBootstrapRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.xds_pb2.XdsBootstrapResponse:
+        request: _xds_pb2.XdsBootstrapRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_xds_pb2.XdsBootstrapResponse, _abc.Awaitable[_xds_pb2.XdsBootstrapResponse]]:
         """Generates a bootstrap file for a client."""
-    @abc.abstractmethod
+
+    @_abc_1.abstractmethod
     def Rollout(
         self,
-        request: store_client.v1.xds_pb2.XdsRolloutRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.xds_pb2.XdsRolloutResponse:
+        request: _xds_pb2.XdsRolloutRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_xds_pb2.XdsRolloutResponse, _abc.Awaitable[_xds_pb2.XdsRolloutResponse]]:
         """Reports whether the connected clients of all members have accepted a change of traffic policies or gateways. It
         returns the current state and does not wait for clients. The caller needs read permission on the named entries.
         """
 
-def add_XdsServicer_to_server(servicer: XdsServicer, server: grpc.Server) -> None: ...
+def add_XdsServicer_to_server(servicer: XdsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -4,29 +4,30 @@ isort:skip_file
 A read-only view of the tree that ZooKeeper's clients use, for the web console and for scripts. Writes and watches
 need ZooKeeper's own protocol.
 """
-import builtins
-import collections.abc
-import google.protobuf.descriptor
-import google.protobuf.internal.containers
-import google.protobuf.internal.enum_type_wrapper
-import google.protobuf.message
-import store_client.v1.common_pb2
+
+from collections import abc as _abc
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from store_client.v1 import common_pb2 as _common_pb2
+import builtins as _builtins
 import sys
-import typing
+import typing as _typing
 
-if sys.version_info >= (3, 10):
-    import typing as typing_extensions
+if sys.version_info >= (3, 11):
+    from typing import TypeAlias as _TypeAlias, Never as _Never
 else:
-    import typing_extensions
+    from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-DESCRIPTOR: google.protobuf.descriptor.FileDescriptor
+DESCRIPTOR: _descriptor.FileDescriptor
 
 class _ZnodeType:
-    ValueType = typing.NewType("ValueType", builtins.int)
-    V: typing_extensions.TypeAlias = ValueType
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
 
-class _ZnodeTypeEnumTypeWrapper(google.protobuf.internal.enum_type_wrapper._EnumTypeWrapper[_ZnodeType.ValueType], builtins.type):
-    DESCRIPTOR: google.protobuf.descriptor.EnumDescriptor
+class _ZnodeTypeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ZnodeType.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
     ZNODE_TYPE_UNSPECIFIED: _ZnodeType.ValueType  # 0
     ZNODE_TYPE_PERSISTENT: _ZnodeType.ValueType  # 1
     """Only a client deletes it."""
@@ -49,200 +50,220 @@ ZNODE_TYPE_CONTAINER: ZnodeType.ValueType  # 3
 """It is deleted after its last child."""
 ZNODE_TYPE_TTL: ZnodeType.ValueType  # 4
 """It is deleted when it has no children and has not changed for its time to live."""
-global___ZnodeType = ZnodeType
+Global___ZnodeType: _TypeAlias = ZnodeType  # noqa: Y015
 
-@typing_extensions.final
-class GetZnodeRequest(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GetZnodeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    NAMESPACE_FIELD_NUMBER: builtins.int
-    PATH_FIELD_NUMBER: builtins.int
-    START_FIELD_NUMBER: builtins.int
-    LIMIT_FIELD_NUMBER: builtins.int
-    READ_FIELD_NUMBER: builtins.int
-    namespace: builtins.str
-    path: builtins.str
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    PATH_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    path: _builtins.str
     """An absolute path, such as "/app/workers". Empty means the root."""
-    start: builtins.str
+    start: _builtins.str
     """The page starts at the first child whose name is not less than this."""
-    limit: builtins.int
+    limit: _builtins.int
     """The maximum number of children, up to 500. 0 means 100."""
-    @property
-    def read(self) -> store_client.v1.common_pb2.ReadOptions: ...
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
         self,
         *,
-        namespace: builtins.str = ...,
-        path: builtins.str = ...,
-        start: builtins.str = ...,
-        limit: builtins.int = ...,
-        read: store_client.v1.common_pb2.ReadOptions | None = ...,
+        namespace: _builtins.str = ...,
+        path: _builtins.str = ...,
+        start: _builtins.str = ...,
+        limit: _builtins.int = ...,
+        read: _common_pb2.ReadOptions | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["read", b"read"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["limit", b"limit", "namespace", b"namespace", "path", b"path", "read", b"read", "start", b"start"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["limit", b"limit", "namespace", b"namespace", "path", b"path", "read", b"read", "start", b"start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GetZnodeRequest = GetZnodeRequest
+Global___GetZnodeRequest: _TypeAlias = GetZnodeRequest  # noqa: Y015
 
-@typing_extensions.final
-class GetZnodeResponse(google.protobuf.message.Message):
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+@_typing.final
+class GetZnodeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
 
-    HEADER_FIELD_NUMBER: builtins.int
-    NODE_FIELD_NUMBER: builtins.int
-    CHILDREN_FIELD_NUMBER: builtins.int
-    NEXT_START_FIELD_NUMBER: builtins.int
-    CHILDREN_DENIED_FIELD_NUMBER: builtins.int
-    TREE_NAMESPACE_FIELD_NUMBER: builtins.int
-    PORT_FIELD_NUMBER: builtins.int
-    @property
-    def header(self) -> store_client.v1.common_pb2.ResponseHeader: ...
-    @property
-    def node(self) -> global___ZnodeInfo:
-        """Not set if the node does not exist. Only one namespace has nodes."""
-    @property
-    def children(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ZnodeInfo]:
-        """The children, sorted by name, without their data and ACLs. They may be newer than the node."""
-    next_start: builtins.str
+    HEADER_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    CHILDREN_FIELD_NUMBER: _builtins.int
+    NEXT_START_FIELD_NUMBER: _builtins.int
+    CHILDREN_DENIED_FIELD_NUMBER: _builtins.int
+    TREE_NAMESPACE_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    next_start: _builtins.str
     """The start of the next page; empty on the last page."""
-    children_denied: builtins.bool
+    children_denied: _builtins.bool
     """Whether the children are left out, because the caller may not read the prefix of all of them."""
-    tree_namespace: builtins.str
+    tree_namespace: _builtins.str
     """The namespace that holds the tree; empty if the caller has no permission on keys there."""
-    port: builtins.int
+    port: _builtins.int
     """The port on which this member serves ZooKeeper's protocol; 0 if it has none, or if tree_namespace is empty."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def node(self) -> Global___ZnodeInfo:
+        """Not set if the node does not exist. Only one namespace has nodes."""
+
+    @_builtins.property
+    def children(self) -> _containers.RepeatedCompositeFieldContainer[Global___ZnodeInfo]:
+        """The children, sorted by name, without their data and ACLs. They may be newer than the node."""
+
     def __init__(
         self,
         *,
-        header: store_client.v1.common_pb2.ResponseHeader | None = ...,
-        node: global___ZnodeInfo | None = ...,
-        children: collections.abc.Iterable[global___ZnodeInfo] | None = ...,
-        next_start: builtins.str = ...,
-        children_denied: builtins.bool = ...,
-        tree_namespace: builtins.str = ...,
-        port: builtins.int = ...,
+        header: _common_pb2.ResponseHeader | None = ...,
+        node: Global___ZnodeInfo | None = ...,
+        children: _abc.Iterable[Global___ZnodeInfo] | None = ...,
+        next_start: _builtins.str = ...,
+        children_denied: _builtins.bool = ...,
+        tree_namespace: _builtins.str = ...,
+        port: _builtins.int = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["header", b"header", "node", b"node"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["children", b"children", "children_denied", b"children_denied", "header", b"header", "next_start", b"next_start", "node", b"node", "port", b"port", "tree_namespace", b"tree_namespace"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "node", b"node"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["children", b"children", "children_denied", b"children_denied", "header", b"header", "next_start", b"next_start", "node", b"node", "port", b"port", "tree_namespace", b"tree_namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___GetZnodeResponse = GetZnodeResponse
+Global___GetZnodeResponse: _TypeAlias = GetZnodeResponse  # noqa: Y015
 
-@typing_extensions.final
-class ZnodeInfo(google.protobuf.message.Message):
+@_typing.final
+class ZnodeInfo(_message.Message):
     """A node of ZooKeeper's tree."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    PATH_FIELD_NUMBER: builtins.int
-    RESTRICTED_FIELD_NUMBER: builtins.int
-    TYPE_FIELD_NUMBER: builtins.int
-    TTL_MS_FIELD_NUMBER: builtins.int
-    STAT_FIELD_NUMBER: builtins.int
-    DATA_FIELD_NUMBER: builtins.int
-    ACL_FIELD_NUMBER: builtins.int
-    path: builtins.str
-    restricted: builtins.bool
+    PATH_FIELD_NUMBER: _builtins.int
+    RESTRICTED_FIELD_NUMBER: _builtins.int
+    TYPE_FIELD_NUMBER: _builtins.int
+    TTL_MS_FIELD_NUMBER: _builtins.int
+    STAT_FIELD_NUMBER: _builtins.int
+    DATA_FIELD_NUMBER: _builtins.int
+    ACL_FIELD_NUMBER: _builtins.int
+    path: _builtins.str
+    restricted: _builtins.bool
     """Whether the node's ACL hides all other fields and the children. The caller has no ZooKeeper identity, so it sees a
     node only if world:anyone may read it, or with the permission "manage" on the path.
     """
-    type: global___ZnodeType.ValueType
-    ttl_ms: builtins.int
+    type: Global___ZnodeType.ValueType
+    ttl_ms: _builtins.int
     """The time to live of a TTL node."""
-    @property
-    def stat(self) -> global___ZnodeStatus: ...
-    data: builtins.bytes
+    data: _builtins.bytes
     """Not set for null, which ZooKeeper's clients tell from empty data."""
-    @property
-    def acl(self) -> google.protobuf.internal.containers.RepeatedCompositeFieldContainer[global___ZnodeAclEntry]: ...
+    @_builtins.property
+    def stat(self) -> Global___ZnodeStatus: ...
+    @_builtins.property
+    def acl(self) -> _containers.RepeatedCompositeFieldContainer[Global___ZnodeAclEntry]: ...
     def __init__(
         self,
         *,
-        path: builtins.str = ...,
-        restricted: builtins.bool = ...,
-        type: global___ZnodeType.ValueType = ...,
-        ttl_ms: builtins.int = ...,
-        stat: global___ZnodeStatus | None = ...,
-        data: builtins.bytes | None = ...,
-        acl: collections.abc.Iterable[global___ZnodeAclEntry] | None = ...,
+        path: _builtins.str = ...,
+        restricted: _builtins.bool = ...,
+        type: Global___ZnodeType.ValueType = ...,
+        ttl_ms: _builtins.int = ...,
+        stat: Global___ZnodeStatus | None = ...,
+        data: _builtins.bytes | None = ...,
+        acl: _abc.Iterable[Global___ZnodeAclEntry] | None = ...,
     ) -> None: ...
-    def HasField(self, field_name: typing_extensions.Literal["_data", b"_data", "data", b"data", "stat", b"stat"]) -> builtins.bool: ...
-    def ClearField(self, field_name: typing_extensions.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "path", b"path", "restricted", b"restricted", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type"]) -> None: ...
-    def WhichOneof(self, oneof_group: typing_extensions.Literal["_data", b"_data"]) -> typing_extensions.Literal["data"] | None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_data", b"_data", "data", b"data", "stat", b"stat"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_data", b"_data", "acl", b"acl", "data", b"data", "path", b"path", "restricted", b"restricted", "stat", b"stat", "ttl_ms", b"ttl_ms", "type", b"type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__data: _TypeAlias = _typing.Literal["data"]  # noqa: Y015
+    _WhichOneofArgType__data: _TypeAlias = _typing.Literal["_data", b"_data"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__data) -> _WhichOneofReturnType__data | None: ...
 
-global___ZnodeInfo = ZnodeInfo
+Global___ZnodeInfo: _TypeAlias = ZnodeInfo  # noqa: Y015
 
-@typing_extensions.final
-class ZnodeStatus(google.protobuf.message.Message):
+@_typing.final
+class ZnodeStatus(_message.Message):
     """ZooKeeper's Stat. A zxid is a revision."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    CZXID_FIELD_NUMBER: builtins.int
-    MZXID_FIELD_NUMBER: builtins.int
-    PZXID_FIELD_NUMBER: builtins.int
-    CTIME_MS_FIELD_NUMBER: builtins.int
-    MTIME_MS_FIELD_NUMBER: builtins.int
-    VERSION_FIELD_NUMBER: builtins.int
-    CVERSION_FIELD_NUMBER: builtins.int
-    AVERSION_FIELD_NUMBER: builtins.int
-    EPHEMERAL_OWNER_FIELD_NUMBER: builtins.int
-    DATA_LENGTH_FIELD_NUMBER: builtins.int
-    NUM_CHILDREN_FIELD_NUMBER: builtins.int
-    czxid: builtins.int
+    CZXID_FIELD_NUMBER: _builtins.int
+    MZXID_FIELD_NUMBER: _builtins.int
+    PZXID_FIELD_NUMBER: _builtins.int
+    CTIME_MS_FIELD_NUMBER: _builtins.int
+    MTIME_MS_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    CVERSION_FIELD_NUMBER: _builtins.int
+    AVERSION_FIELD_NUMBER: _builtins.int
+    EPHEMERAL_OWNER_FIELD_NUMBER: _builtins.int
+    DATA_LENGTH_FIELD_NUMBER: _builtins.int
+    NUM_CHILDREN_FIELD_NUMBER: _builtins.int
+    czxid: _builtins.int
     """The revisions of the creation, of the last change of the data, and of the last change of the list of children."""
-    mzxid: builtins.int
-    pzxid: builtins.int
-    ctime_ms: builtins.int
+    mzxid: _builtins.int
+    pzxid: _builtins.int
+    ctime_ms: _builtins.int
     """The times of the creation and of the last change of the data, in milliseconds since 1970."""
-    mtime_ms: builtins.int
-    version: builtins.int
+    mtime_ms: _builtins.int
+    version: _builtins.int
     """The numbers of changes of the data, of the list of children and of the ACL."""
-    cversion: builtins.int
-    aversion: builtins.int
-    ephemeral_owner: builtins.int
+    cversion: _builtins.int
+    aversion: _builtins.int
+    ephemeral_owner: _builtins.int
     """The session of an ephemeral node, which is also the id of its lease; otherwise 0."""
-    data_length: builtins.int
-    num_children: builtins.int
+    data_length: _builtins.int
+    num_children: _builtins.int
     def __init__(
         self,
         *,
-        czxid: builtins.int = ...,
-        mzxid: builtins.int = ...,
-        pzxid: builtins.int = ...,
-        ctime_ms: builtins.int = ...,
-        mtime_ms: builtins.int = ...,
-        version: builtins.int = ...,
-        cversion: builtins.int = ...,
-        aversion: builtins.int = ...,
-        ephemeral_owner: builtins.int = ...,
-        data_length: builtins.int = ...,
-        num_children: builtins.int = ...,
+        czxid: _builtins.int = ...,
+        mzxid: _builtins.int = ...,
+        pzxid: _builtins.int = ...,
+        ctime_ms: _builtins.int = ...,
+        mtime_ms: _builtins.int = ...,
+        version: _builtins.int = ...,
+        cversion: _builtins.int = ...,
+        aversion: _builtins.int = ...,
+        ephemeral_owner: _builtins.int = ...,
+        data_length: _builtins.int = ...,
+        num_children: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["aversion", b"aversion", "ctime_ms", b"ctime_ms", "cversion", b"cversion", "czxid", b"czxid", "data_length", b"data_length", "ephemeral_owner", b"ephemeral_owner", "mtime_ms", b"mtime_ms", "mzxid", b"mzxid", "num_children", b"num_children", "pzxid", b"pzxid", "version", b"version"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["aversion", b"aversion", "ctime_ms", b"ctime_ms", "cversion", b"cversion", "czxid", b"czxid", "data_length", b"data_length", "ephemeral_owner", b"ephemeral_owner", "mtime_ms", b"mtime_ms", "mzxid", b"mzxid", "num_children", b"num_children", "pzxid", b"pzxid", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ZnodeStatus = ZnodeStatus
+Global___ZnodeStatus: _TypeAlias = ZnodeStatus  # noqa: Y015
 
-@typing_extensions.final
-class ZnodeAclEntry(google.protobuf.message.Message):
+@_typing.final
+class ZnodeAclEntry(_message.Message):
     """One entry of a node's ACL."""
 
-    DESCRIPTOR: google.protobuf.descriptor.Descriptor
+    DESCRIPTOR: _descriptor.Descriptor
 
-    SCHEME_FIELD_NUMBER: builtins.int
-    ID_FIELD_NUMBER: builtins.int
-    PERMISSIONS_FIELD_NUMBER: builtins.int
-    scheme: builtins.str
+    SCHEME_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    PERMISSIONS_FIELD_NUMBER: _builtins.int
+    scheme: _builtins.str
     """"world", "digest", "ip" or "x509"."""
-    id: builtins.str
+    id: _builtins.str
     """The identity. The hash of a digest is always replaced by "x"."""
-    permissions: builtins.int
+    permissions: _builtins.int
     """ZooKeeper's bits: read 1, write 2, create 4, delete 8, admin 16."""
     def __init__(
         self,
         *,
-        scheme: builtins.str = ...,
-        id: builtins.str = ...,
-        permissions: builtins.int = ...,
+        scheme: _builtins.str = ...,
+        id: _builtins.str = ...,
+        permissions: _builtins.int = ...,
     ) -> None: ...
-    def ClearField(self, field_name: typing_extensions.Literal["id", b"id", "permissions", b"permissions", "scheme", b"scheme"]) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "permissions", b"permissions", "scheme", b"scheme"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-global___ZnodeAclEntry = ZnodeAclEntry
+Global___ZnodeAclEntry: _TypeAlias = ZnodeAclEntry  # noqa: Y015

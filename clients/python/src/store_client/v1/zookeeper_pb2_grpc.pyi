@@ -4,29 +4,57 @@ isort:skip_file
 A read-only view of the tree that ZooKeeper's clients use, for the web console and for scripts. Writes and watches
 need ZooKeeper's own protocol.
 """
-import abc
-import grpc
-import store_client.v1.zookeeper_pb2
+
+from collections import abc as _abc
+from grpc import aio as _aio
+from store_client.v1 import zookeeper_pb2 as _zookeeper_pb2
+import abc as _abc_1
+import grpc as _grpc
+import sys
+import typing as _typing
+
+if sys.version_info >= (3, 11):
+    from typing import Self as _Self
+else:
+    from typing_extensions import Self as _Self
+
+_T = _typing.TypeVar("_T")
+
+class _MaybeAsyncIterator(_abc.AsyncIterator[_T], _abc.Iterator[_T], metaclass=_abc_1.ABCMeta): ...
+
+class _ServicerContext(_grpc.ServicerContext, _aio.ServicerContext):  # type: ignore[misc, type-arg]
+    ...
+
+GRPC_GENERATED_VERSION: str
+GRPC_VERSION: str
 
 class ZnodesStub:
-    def __init__(self, channel: grpc.Channel) -> None: ...
-    Get: grpc.UnaryUnaryMultiCallable[
-        store_client.v1.zookeeper_pb2.GetZnodeRequest,
-        store_client.v1.zookeeper_pb2.GetZnodeResponse,
-    ]
+    @_typing.overload
+    def __new__(cls, channel: _grpc.Channel) -> _Self: ...
+    @_typing.overload
+    def __new__(cls, channel: _aio.Channel) -> ZnodesAsyncStub: ...
+    Get: _grpc.UnaryUnaryMultiCallable[_zookeeper_pb2.GetZnodeRequest, _zookeeper_pb2.GetZnodeResponse]
     """Returns a node and one page of its children. As on the ZooKeeper port, the caller needs permission to read the key
     with the node's path, or the prefix of its children. Fails with UNIMPLEMENTED if the adapter is disabled.
     """
 
-class ZnodesServicer(metaclass=abc.ABCMeta):
-    @abc.abstractmethod
+@_typing.type_check_only
+class ZnodesAsyncStub(ZnodesStub):
+    def __init__(self, channel: _aio.Channel) -> None: ...
+    Get: _aio.UnaryUnaryMultiCallable[_zookeeper_pb2.GetZnodeRequest, _zookeeper_pb2.GetZnodeResponse]  # type: ignore[assignment]
+    """Returns a node and one page of its children. As on the ZooKeeper port, the caller needs permission to read the key
+    with the node's path, or the prefix of its children. Fails with UNIMPLEMENTED if the adapter is disabled.
+    """
+
+class ZnodesServicer(metaclass=_abc_1.ABCMeta):
+    @_abc_1.abstractmethod
     def Get(
         self,
-        request: store_client.v1.zookeeper_pb2.GetZnodeRequest,
-        context: grpc.ServicerContext,
-    ) -> store_client.v1.zookeeper_pb2.GetZnodeResponse:
+        request: _zookeeper_pb2.GetZnodeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_zookeeper_pb2.GetZnodeResponse, _abc.Awaitable[_zookeeper_pb2.GetZnodeResponse]]:
         """Returns a node and one page of its children. As on the ZooKeeper port, the caller needs permission to read the key
         with the node's path, or the prefix of its children. Fails with UNIMPLEMENTED if the adapter is disabled.
         """
 
-def add_ZnodesServicer_to_server(servicer: ZnodesServicer, server: grpc.Server) -> None: ...
+def add_ZnodesServicer_to_server(servicer: ZnodesServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -51,7 +51,7 @@ final class Driver {
     /** The command that builds the driver or installs its libraries if necessary, and then runs it under the launcher. */
     private static List<String> command(String name, Path directory, List<String> launcher) {
         String python =
-                "PYTHONPATH=python/src exec \"$@\" \"$(python/environment newest)\" -B python/tests/driver.py \"$0\"";
+                "PYTHONPATH=python/src exec \"$@\" \"$(python/environment test)\" -B python/tests/driver.py \"$0\"";
         String go = "go build -C go -race -o \"$0\" ./internal/driver && exec \"$@\" \"$0\"";
         String java = "exec \"$@\" \"$0\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + JavaDriver.class.getName();
         List<String> script = switch (name) {

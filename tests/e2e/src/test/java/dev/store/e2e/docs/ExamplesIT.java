@@ -45,7 +45,7 @@ class ExamplesIT {
     /** Three nodes, a real nginx, and services in Spring, Python and Go. */
     @Test
     void theProductionExampleFailsNoRequestAndLeavesItsPasswordsInNoLog() throws IOException, InterruptedException {
-        String python = prepare("clients/python/environment", "newest");
+        String python = prepare("clients/python/environment", "test");
         String payouts = directory.resolve("payouts").toString();
         prepare("go", "build", "-C", "clients/go", "-o", payouts, "./examples/payouts");
         run("docs/guides/production-example.md", List.of("nginx", "java", python, payouts), () -> {
