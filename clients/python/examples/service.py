@@ -22,7 +22,7 @@ class Checkout(BaseHTTPRequestHandler):
         try:
             with urlopen(f"http://{prices.pick().endpoint}/", timeout=5) as response:
                 total = int(response.read()) + fee
-        except (StoreError, OSError):
+        except StoreError, OSError:
             return self.send_error(503)
         self.send_response(200)
         self.end_headers()

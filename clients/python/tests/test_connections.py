@@ -226,5 +226,8 @@ def test_a_damaged_certificate_is_only_a_value_error(node):
 
 
 def test_an_ed25519_certificate_is_refused_at_once(node, user, tmp_path):
-    with Client(**issue(node, tmp_path, user(), 1000, "ed25519")) as client, fails("UNAUTHENTICATED", "cannot sign with the Ed25519 key"):
+    with (
+        Client(**issue(node, tmp_path, user(), 1000, "ed25519")) as client,
+        fails("UNAUTHENTICATED", "cannot sign with the Ed25519 key"),
+    ):
         client.put("k", "v")

@@ -133,8 +133,9 @@ def test_gunicorn_with_a_master_that_calls_and_registers(admin, gunicorn):
     assert not admin.registered("checkout")
 
 
-def test_the_pytest_plugin_does_not_import_grpc():
-    with python("-c", "import sys, store_client.pytest_plugin; assert 'grpc' not in sys.modules") as process:
+def test_the_pytest_plugin_does_not_import_grpc(tmp_path):
+    (test := tmp_path / "test_other.py").write_text("import sys\ndef test(): assert 'grpc' not in sys.modules")
+    with python("-m", "pytest", "-p", "store_client.pytest_plugin", test) as process:
         assert process.wait(LONG) == 0
 
 

@@ -107,15 +107,15 @@ def describe_function(name, function):
 
 
 def type_name(kind):
-    """Prints an annotation in the same way in all versions of Python."""
+    """Prints an annotation without its modules, and with the members of a union in order."""
     if isinstance(kind, list):
         return f"[{', '.join(map(type_name, kind))}]"
     origin, arguments = typing.get_origin(kind), list(typing.get_args(kind))
-    if origin in (typing.Union, types.UnionType):
+    if origin is typing.Union:
         return " | ".join(sorted(map(type_name, arguments)))
     if origin:
         return type_name(origin) + type_name(arguments)
-    return "None" if kind is types.NoneType else getattr(kind, "__forward_arg__", getattr(kind, "__name__", str(kind)))
+    return "None" if kind is types.NoneType else getattr(kind, "__name__", str(kind))
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import Generic, TypeVar, cast
+from typing import Self, cast
 
 import grpc
 from google.protobuf.empty_pb2 import Empty
@@ -22,9 +22,6 @@ from ._settings import FilePath
 from ._values import Compare, ConfigVersion, Entry, Event, Fence, Instance, Leader, Snapshot, TxnResult
 from ._watch import Watcher
 
-_T = TypeVar("_T")
-_H = TypeVar("_H", bound="_Handle")
-
 
 def _close_seconds(session: Session) -> float:
     """Limits the wait for a close, which cannot finish while a signal handler has interrupted gRPC."""
@@ -37,7 +34,7 @@ class _Handle(_base.BaseHandle):
         self._resource.close()
         self._resource.changed.block(self._resource.is_closed, _close_seconds(self._resource.session))
 
-    def __enter__(self: _H) -> _H:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
@@ -46,22 +43,22 @@ class _Handle(_base.BaseHandle):
         self._left(failed)
 
 
-class Updates(_Handle, Generic[_T]):
+class Updates[T](_Handle):
     """An iterator that waits for the next update. It stops after a close, and raises a permanent failure."""
 
-    _resource: Feed[_T]
+    _resource: Feed[T]
 
-    def next(self, timeout: float | None = None) -> _T:
+    def next(self, timeout: float | None = None) -> T:
         """Returns the next update, or raises TimeoutError after that many seconds."""
         while self._resource.changed.block(self._resource.readable, timeout):
             with suppress(IndexError):
                 return self._resource.take(StopIteration)
         raise TimeoutError(f"{self._resource.description} had no update for {timeout} seconds")
 
-    def __iter__(self) -> Iterator[_T]:
+    def __iter__(self) -> Iterator[T]:
         return self
 
-    def __next__(self) -> _T:
+    def __next__(self) -> T:
         return self.next()
 
 
@@ -114,7 +111,7 @@ class Registration(_Handle):
         self._resource.changed.block(self._resource.is_closed, seconds + _close_seconds(self._resource.session))
 
 
-def _open(handle: _H) -> _H:
+def _open[H: _Handle](handle: H) -> H:
     resource = handle._resource
     try:
         resource.session.open(resource)
@@ -327,7 +324,7 @@ class Client(_base.BaseClient):
         if session := self._start_closing():
             session.changed.block(lambda: session.closed, _close_seconds(session))
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *exception: object) -> None:

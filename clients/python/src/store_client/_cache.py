@@ -10,7 +10,6 @@ from pathlib import Path
 
 from google.protobuf.message import DecodeError, Message
 
-from ._connection import R
 from ._errors import log
 from ._settings import FilePath
 
@@ -44,7 +43,7 @@ class CacheFile:
         digest = hashlib.sha256("\0".join(names).encode()).hexdigest()[:32]
         self._path = Path(directory).absolute() / f"{digest}.{kind}"
 
-    def read(self, message: type[R]) -> R | None:
+    def read[R: Message](self, message: type[R]) -> R | None:
         try:
             with self._path.open("rb") as file:
                 header, body = file.read(_HEADER_BYTES), file.read(_MAX_BYTES)

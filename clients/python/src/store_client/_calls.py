@@ -9,8 +9,10 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager, closing
 from typing import Any
 
+from google.protobuf.message import Message
+
 from ._certificate import Certificate
-from ._connection import PING, Connection, Method, R, Requests, Stream
+from ._connection import PING, Connection, Method, Requests, Stream
 from ._errors import FINAL, TRANSPORT, UNKNOWN, MovedError, StoreError
 from ._members import LONGEST_WAIT_SECONDS, Members
 from ._monitor import HEAD_START_SECONDS
@@ -86,7 +88,7 @@ class Calls:
         # An attempt's timeout and patience for most calls. Computing them would add to the cost of each get.
         self.usual_times = self.times(settings.timeout, DAY)
 
-    def call_blocking(self, method: Method[R], request: Any, timeout: float | None = None) -> R:
+    def call_blocking[R: Message](self, method: Method[R], request: Any, timeout: float | None = None) -> R:
         retry = _Retry(self, method, request, timeout, DAY, _no_wait)
         try:
             while True:
@@ -100,7 +102,7 @@ class Calls:
         finally:
             retry.end()
 
-    async def call(
+    async def call[R: Message](
         self,
         method: Method[R],
         request: Any,
@@ -122,7 +124,9 @@ class Calls:
         finally:
             retry.end()
 
-    async def renew(self, method: Method[R], request: Any, attempt: float, max_wait: Callable[[], float]) -> R:
+    async def renew[R: Message](
+        self, method: Method[R], request: Any, attempt: float, max_wait: Callable[[], float]
+    ) -> R:
         """Sends a renewal or a heartbeat. It moves on after each `attempt`, but still accepts a late response."""
         retry = _Retry(self, method, request, 3 * attempt, attempt, max_wait)
         retry.attempt_seconds = attempt
@@ -180,7 +184,9 @@ class Calls:
             raise
 
     @asynccontextmanager
-    async def stream(self, method: Method[R], requests: Requests) -> AsyncIterator[tuple[Connection, Stream[R]]]:
+    async def stream[R: Message](
+        self, method: Method[R], requests: Requests
+    ) -> AsyncIterator[tuple[Connection, Stream[R]]]:
         async with self.attempt(method.long_lived) as (connection, token):
             with closing(connection.stream(method, requests, token)) as stream:
                 stream.expect(self.due(connection))

@@ -3,7 +3,7 @@
 import base64
 import re
 from collections.abc import Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 _COMMON_NAME = bytes.fromhex("550403")
@@ -36,7 +36,7 @@ def parse(pem: bytes) -> Certificate:
         algorithm = _values(_values(key)[0])[0]
     except IndexError:
         raise ValueError("a field is missing") from None
-    return Certificate(tuple(names), expires.replace(tzinfo=timezone.utc), algorithm == _ED25519)
+    return Certificate(tuple(names), expires.replace(tzinfo=UTC), algorithm == _ED25519)
 
 
 def _values(der: bytes) -> list[bytes]:

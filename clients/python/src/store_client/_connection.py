@@ -11,7 +11,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import grpc
 from google.protobuf.empty_pb2 import Empty
@@ -24,7 +24,6 @@ from ._settings import Metadata, Settings, Tls
 from ._status import translate
 from ._threads import Signal, wake
 
-R = TypeVar("R", bound=Message)
 Requests = queue.SimpleQueue[bytes | None]
 
 _OPTIONS = {
@@ -47,7 +46,7 @@ _OPTIONS = {
 }
 
 
-class Method(Generic[R]):
+class Method[R: Message]:
     """A gRPC method. A `write` takes an operation id. A `long_lived` call waits for other clients' actions."""
 
     def __init__(self, name: str, response: type[R], *, write: bool = False, long_lived: bool = False) -> None:
@@ -154,13 +153,15 @@ class Connection:
             slow = f"{self.endpoint}: the lookup of the host name has not finished in time"
             raise StoreError("UNREACHABLE", self.retired or self._unknown_name or slow)
 
-    def _unary(self, method: Method[R]) -> Any:
+    def _unary(self, method: Method[Any]) -> Any:
         found = self._callables.get(method)
         if found is None:
             found = self._callables[method] = self._channel.unary_unary(method.path)
         return found
 
-    def call_blocking(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float) -> R:
+    def call_blocking[R: Message](
+        self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float
+    ) -> R:
         use = Use(due)
         try:
             self.uses.add(use)
@@ -173,7 +174,7 @@ class Connection:
         finally:
             self.uses.discard(use)
 
-    def _exchange(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> bytes:
+    def _exchange(self, method: Method[Any], request: bytes, timeout: float, metadata: Metadata) -> bytes:
         try:
             response: bytes = self._unary(method)(request, timeout, metadata)
         except (grpc.RpcError, ValueError) as error:
@@ -181,7 +182,9 @@ class Connection:
         self.responded_at = time.monotonic()
         return response
 
-    async def call(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float | None) -> R:
+    async def call[R: Message](
+        self, method: Method[R], request: bytes, timeout: float, metadata: Metadata, due: float | None
+    ) -> R:
         """A call without `due` does not keep the connection open."""
         use = Use(due or math.inf)
         try:
@@ -198,7 +201,9 @@ class Connection:
         finally:
             self.uses.discard(use)
 
-    async def _call_in_background(self, method: Method[R], request: bytes, timeout: float, metadata: Metadata) -> bytes:
+    async def _call_in_background(
+        self, method: Method[Any], request: bytes, timeout: float, metadata: Metadata
+    ) -> bytes:
         done = asyncio.get_running_loop().create_future()
         try:
             call = self._unary(method).future(request, timeout, metadata)
@@ -242,7 +247,7 @@ class Connection:
             except RuntimeError:  # The loop is closed.
                 continue
 
-    def stream(self, method: Method[R], requests: Requests, metadata: Metadata) -> "Stream[R]":
+    def stream[R: Message](self, method: Method[R], requests: Requests, metadata: Metadata) -> Stream[R]:
         """Opens a stream that sends the requests in the queue, until it finds None. A call must come first."""
         try:
             start = self._channel.stream_stream(method.path)
@@ -289,7 +294,7 @@ class Connection:
         self.process.connection_closers.discard(self.close)
 
 
-class Stream(Generic[R]):
+class Stream[R: Message]:
     """A stream. Its thread reads one response ahead, so flow control makes the member wait for the reader."""
 
     def __init__(self, connection: Connection, method: Method[R], call: Any, requests: Requests) -> None:

@@ -4,7 +4,6 @@ import asyncio
 import inspect
 from collections.abc import Awaitable, Callable
 from functools import partial
-from typing import TypeVar
 
 from ._errors import StoreError, log
 from ._locks import LockHolder
@@ -12,12 +11,11 @@ from ._retries import backoff, is_transient
 from ._session import Resource, Session
 from ._threads import in_thread
 
-L = TypeVar("L")
 # Returns the exception with which the work has failed.
 Work = Callable[[LockHolder], Awaitable[BaseException | None]]
 
 
-def on_thread(work: Callable[[L], object], handle: Callable[[LockHolder], L]) -> Work:
+def on_thread[L](work: Callable[[L], object], handle: Callable[[LockHolder], L]) -> Work:
     if not callable(work) or inspect.iscoroutinefunction(work):
         raise TypeError("work must be a plain function; for a coroutine function, use store_client.aio.Client")
 
@@ -31,7 +29,7 @@ def on_thread(work: Callable[[L], object], handle: Callable[[LockHolder], L]) ->
     return lambda holder: in_thread(partial(run, holder))
 
 
-def on_loop(work: Callable[[L], Awaitable[object]], handle: Callable[[LockHolder], L]) -> Work:
+def on_loop[L](work: Callable[[L], Awaitable[object]], handle: Callable[[LockHolder], L]) -> Work:
     if not callable(work):
         raise TypeError(f"work must be a coroutine function, not {type(work).__name__}")
     loop = asyncio.get_running_loop()

@@ -19,7 +19,7 @@ class StoreError(Exception):
     If `outcome_unknown` is true, the write may have taken effect, or may still do so.
     """
 
-    def __new__(cls, code: str = "", *arguments: object, **options: object) -> "StoreError":
+    def __new__(cls, code: str = "", *arguments: object, **options: object) -> StoreError:
         """Chooses the subclass for the code."""
         unknown = options.get("outcome_unknown") or any(arguments[2:3])
         chosen = OutcomeUnknownError if unknown else _CLASSES.get(code, cls)

@@ -41,7 +41,7 @@ class Child(Descriptor):
 class Family:
     """The pipes of one process. Thread-safe."""
 
-    def __init__(self, parent: "Family | None" = None, unreported: Sequence[object] = ()) -> None:
+    def __init__(self, parent: Family | None = None, unreported: Sequence[object] = ()) -> None:
         self._lock = threading.RLock()
         self._children: list[Child] = []
         # The ends that this process holds for its ancestors, until all these subscriptions have been reported.

@@ -6,7 +6,7 @@ import time
 
 from google.protobuf.message import Message
 
-from ._connection import Method, R
+from ._connection import Method
 from ._errors import StoreError
 from ._retries import backoff
 from ._session import Resource, Session
@@ -95,7 +95,7 @@ class LeaseKeeper(Resource):
             raise StoreError("LEASE_NOT_FOUND", f"lease {self.id} has expired or was revoked")
         return result.ttl_ms / 1000
 
-    async def call_renewal(self, method: Method[R], request: Message) -> R:
+    async def call_renewal[R: Message](self, method: Method[R], request: Message) -> R:
         """After an outage, waits for one member for up to half of the time that the lease has left."""
         return await self.session.renew(
             method, request, renewal_attempt(self.ttl), lambda: (self._expires_at - _now()) / 2

@@ -45,7 +45,7 @@ class ProcessSession(Protocol):
 class Process:
     """The gRPC state of all clients in one process."""
 
-    def __init__(self, parent: "Process | None" = None) -> None:
+    def __init__(self, parent: Process | None = None) -> None:
         # Keeps the parent's sessions reachable, so that their finalizers do not run in the child.
         self._parent = parent
         self.sessions: set[ProcessSession] = set()

@@ -15,7 +15,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import _process
 from ._calls import Calls
@@ -25,8 +25,6 @@ from ._retries import Kind, action, backoff, is_transient, jitter, requested_del
 from ._settings import Settings
 from ._subscriptions import Subscriptions
 from ._threads import Signal
-
-T = TypeVar("T")
 
 _MAX_RESOURCES = 2000
 # A stream that moves to a new connection is stale only if that takes longer.
@@ -42,7 +40,7 @@ _OUTAGE_SECONDS = 10.0
 class Session(Calls):
     """The state of a client in one process: its client id, connections and resources. Thread-safe."""
 
-    def __init__(self, settings: Settings, in_child: Callable[[], "Session"]) -> None:
+    def __init__(self, settings: Settings, in_child: Callable[[], Session]) -> None:
         super().__init__(settings, self._start_monitor)
         self._in_child = in_child
         self.fell_back_at = -math.inf
@@ -68,7 +66,7 @@ class Session(Calls):
                 if not self.closed:
                     self.submit(Monitor(self.members).run)
 
-    def open(self, resource: "Resource") -> None:
+    def open(self, resource: Resource) -> None:
         self.process.check_usable()
         if resource.released_at_exit:
             self.process.hook_exit()
@@ -80,7 +78,7 @@ class Session(Calls):
             self.resources.add(resource)
             self.submit(resource.main)
 
-    def _inheritable(self) -> "list[Resource]":
+    def _inheritable(self) -> list[Resource]:
         return [one for one in self.resources.copy() if one.inheritable and one.ready and not one.ended]
 
     def reporting(self) -> list[object]:
@@ -99,7 +97,7 @@ class Session(Calls):
                 session.process.sessions.add(session)
                 timer.start()
 
-    def _resume(self, resources: "list[Resource]") -> None:
+    def _resume(self, resources: list[Resource]) -> None:
         for resource in resources:
             try:
                 self.process.check_usable()
@@ -125,7 +123,7 @@ class Session(Calls):
         with suppress(RuntimeError):  # The loop is closed only after all resources.
             self._loop.call_soon_threadsafe(lambda: self.spawn(work()))
 
-    def spawn(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
+    def spawn[T](self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
         task = asyncio.create_task(work)
         self._tasks.add(task)  # The loop has only a weak reference.
         task.add_done_callback(self._tasks.discard)
@@ -374,7 +372,7 @@ class Resource:
             self.end(self._interruption or StoreError("DEADLINE_EXCEEDED", f"{self.description}: no member responded"))
 
 
-class Feed(Resource, Generic[T]):
+class Feed[T](Resource):
     """A resource that the application iterates over. With `latest_only`, a new item replaces an unread one."""
 
     def __init__(self, session: Session, description: str, *, latest_only: bool) -> None:

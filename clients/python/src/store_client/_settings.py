@@ -7,7 +7,7 @@ import ssl
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 from . import _certificate
@@ -218,6 +218,6 @@ class Settings:
 
     def certificate_problem(self, tls: Tls) -> str:
         """Explains a refused handshake, of which TLS tells a client little."""
-        if tls.certificate and tls.certificate.expires <= datetime.now(timezone.utc):
+        if tls.certificate and tls.certificate.expires <= datetime.now(UTC):
             return f"the client certificate in {self._paths[2]} expired at {tls.certificate.expires}; renew it"
         return ""

@@ -24,7 +24,7 @@ class Subscriptions:
         self._ids = itertools.count(1)
         self._stream: _SharedStream | None = None
 
-    def start(self, command: pb.SubscriptionCommand, receive: Receiver) -> "Subscription":
+    def start(self, command: pb.SubscriptionCommand, receive: Receiver) -> Subscription:
         """Starts a subscription. The receiver must not wait, because it would delay all others.
 
         A StoreError that the receiver raises counts as the member's error for this subscription.
@@ -41,7 +41,7 @@ class Subscriptions:
 class Subscription:
     """One subscription on one stream."""
 
-    def __init__(self, stream: "_SharedStream", number: int, receive: Receiver) -> None:
+    def __init__(self, stream: _SharedStream, number: int, receive: Receiver) -> None:
         self.receive = receive
         self._stream = stream
         self._id = number

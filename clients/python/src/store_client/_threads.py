@@ -8,9 +8,7 @@ import time
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from functools import partial
-from typing import Any, Generic, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 def wake(future: asyncio.Future[None], _source: object = None) -> None:
@@ -24,7 +22,7 @@ def _complete(future: asyncio.Future[None]) -> None:
         future.set_result(None)
 
 
-async def in_thread(function: Callable[[], T]) -> T:
+async def in_thread[T](function: Callable[[], T]) -> T:
     """Runs a function on a daemon thread. An executor's thread would keep the process from exiting if it blocks."""
     result: concurrent.futures.Future[T] = concurrent.futures.Future()
 
@@ -41,7 +39,7 @@ async def in_thread(function: Callable[[], T]) -> T:
     return result.result()
 
 
-class Attempts(Generic[T]):
+class Attempts[T]:
     """Attempts at an idempotent call. An earlier one runs on beside the newest, and its response counts too."""
 
     def __init__(self) -> None:

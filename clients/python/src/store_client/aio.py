@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import suppress
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, Self, cast
 
 import grpc.aio
 from google.protobuf.empty_pb2 import Empty
@@ -36,9 +36,6 @@ __all__ = [
     "Updates",
 ]
 
-_T = TypeVar("_T")
-_H = TypeVar("_H", bound="_Handle")
-
 
 class _Handle(_base.BaseHandle):
     async def close(self) -> None:
@@ -46,7 +43,7 @@ class _Handle(_base.BaseHandle):
         self._resource.close()
         await self._resource.changed.wait(self._resource.is_closed)
 
-    async def __aenter__(self: _H) -> _H:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -55,22 +52,22 @@ class _Handle(_base.BaseHandle):
         self._left(failed)
 
 
-class Updates(_Handle, Generic[_T]):
+class Updates[T](_Handle):
     """An iterator that waits for the next update. It stops after a close, and raises a permanent failure."""
 
-    _resource: Feed[_T]
+    _resource: Feed[T]
 
-    async def next(self, timeout: float | None = None) -> _T:
+    async def next(self, timeout: float | None = None) -> T:
         """Returns the next update, or raises TimeoutError after that many seconds. Cancelling loses no update."""
         while await self._resource.changed.wait(self._resource.readable, timeout):
             with suppress(IndexError):
                 return self._resource.take(StopAsyncIteration)
         raise TimeoutError(f"{self._resource.description} had no update for {timeout} seconds")
 
-    def __aiter__(self) -> AsyncIterator[_T]:
+    def __aiter__(self) -> AsyncIterator[T]:
         return self
 
-    async def __anext__(self) -> _T:
+    async def __anext__(self) -> T:
         return await self.next()
 
 
@@ -123,7 +120,7 @@ class Registration(_Handle):
         await self._resource.changed.wait(self._resource.is_closed)
 
 
-async def _open(handle: _H) -> _H:
+async def _open[H: _Handle](handle: H) -> H:
     resource = handle._resource
     try:
         resource.session.open(resource)
@@ -137,14 +134,14 @@ async def _open(handle: _H) -> _H:
         raise
 
 
-class Opening(Coroutine[Any, Any, _H]):
+class Opening[H: _Handle](Coroutine[Any, Any, H]):
     """A coroutine that opens a resource. Await it, or use it in `async with` to close the resource afterwards."""
 
-    def __init__(self, handle: _H) -> None:
+    def __init__(self, handle: H) -> None:
         self._handle = handle
         self._coroutine = _open(handle)
 
-    def __await__(self) -> Generator[Any, None, _H]:
+    def __await__(self) -> Generator[Any, None, H]:
         return self._coroutine.__await__()
 
     def send(self, value: Any) -> Any:
@@ -156,7 +153,7 @@ class Opening(Coroutine[Any, Any, _H]):
     def close(self) -> None:
         self._coroutine.close()
 
-    async def __aenter__(self) -> _H:
+    async def __aenter__(self) -> H:
         return await self._coroutine
 
     async def __aexit__(self, *exception: object) -> None:
@@ -366,7 +363,7 @@ class Client(_base.BaseClient):
         if session := self._start_closing():
             await session.changed.wait(lambda: session.closed)
 
-    async def __aenter__(self) -> "Client":
+    async def __aenter__(self) -> Client:
         return self
 
     async def __aexit__(self, *exception: object) -> None:

@@ -47,8 +47,9 @@ def store_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     pytest.fail(f"the Store node did not start; its log ends with:\n{log[-4000:]}", pytrace=False)
 
 
+# pytest evaluates annotations without quotes, which would load gRPC.
 @pytest.fixture
-def store(store_node: str, monkeypatch: pytest.MonkeyPatch) -> "Iterator[store_client.Client]":
+def store(store_node: str, monkeypatch: pytest.MonkeyPatch) -> "Iterator[store_client.Client]":  # noqa: UP037
     """A client in an empty namespace. The STORE_* variables point other clients of the test to the same namespace."""
     monkeypatch.setenv("STORE_ENDPOINTS", store_node)
     monkeypatch.setenv("STORE_NAMESPACE", f"test-{os.urandom(8).hex()}")
@@ -58,7 +59,7 @@ def store(store_node: str, monkeypatch: pytest.MonkeyPatch) -> "Iterator[store_c
         yield client
 
 
-def _start(launcher: str, directory: Path) -> tuple[str, "subprocess.Popen[bytes]"]:
+def _start(launcher: str, directory: Path) -> tuple[str, subprocess.Popen[bytes]]:
     with socket.create_server(("127.0.0.1", 0)) as first, socket.create_server(("127.0.0.1", 0)) as second:
         endpoint, raft = (f"127.0.0.1:{listener.getsockname()[1]}" for listener in (first, second))
     key = directory / "master.key"
@@ -76,7 +77,7 @@ def _start(launcher: str, directory: Path) -> tuple[str, "subprocess.Popen[bytes
         )
 
 
-def _becomes_ready(endpoint: str, process: "subprocess.Popen[bytes]") -> bool:
+def _becomes_ready(endpoint: str, process: subprocess.Popen[bytes]) -> bool:
     deadline = time.monotonic() + _START_SECONDS
     with store_client.Client(
         endpoint, timeout=2, namespace="", ca="", server_name="", cert="", key="", token=""
