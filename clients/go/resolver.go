@@ -51,7 +51,7 @@ func (b resolverBuilder) Build(target resolver.Target, channel resolver.ClientCo
 }
 
 // defaultServiceConfig returns the argument of grpc.WithDefaultServiceConfig. A resolver can select a balancer only by
-// replacing that config, and gRPC has no API that reads it. The tests cover the oldest and the newest gRPC.
+// replacing that config, and gRPC has no API that reads it. The tests cover the gRPC of go.mod.
 func defaultServiceConfig(channel resolver.ClientConn) (config string, ok bool) {
 	value := reflect.ValueOf(channel)
 	for _, field := range []string{"cc", "dopts", "defaultServiceConfigRawJSON"} {
