@@ -10,6 +10,7 @@ import (
 	"go/types"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,10 +30,10 @@ func TestReleasedNamesKeepTheirSignatures(t *testing.T) {
 			now = append(now, describeFile(must(parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)))...)
 		}
 	}
-	for _, line := range released {
-		if !slices.Contains(now, line) {
-			t.Error("removed or changed:", line)
-		}
+	missing := slices.DeleteFunc(released, func(line string) bool { return slices.Contains(now, line) })
+	release := strings.TrimSpace(string(must(os.ReadFile("../released-version"))))
+	for _, line := range unlisted(missing, string(must(os.ReadFile("../../CHANGELOG.md"))), release) {
+		t.Error("removed or changed, without an upgrade step in the changelog:", line)
 	}
 	if *record != "" && !t.Failed() {
 		slices.Sort(now)
@@ -40,8 +41,52 @@ func TestReleasedNamesKeepTheirSignatures(t *testing.T) {
 	}
 }
 
+// unlisted returns the lines whose name is in no table of breaking changes above the release, or has no upgrade step.
+func unlisted(lines []string, changelog, release string) []string {
+	newer, _, found := strings.Cut(changelog, "\n## "+release+",")
+	changes, inTable := "", false
+	for line := range strings.Lines(newer) {
+		if strings.HasPrefix(line, "#") {
+			inTable = line == "### Breaking changes\n"
+		} else if cells := strings.Split(line, "|"); found && inTable && len(cells) > 2 && strings.TrimSpace(cells[2]) != "" {
+			changes += cells[1]
+		}
+	}
+	declaration := regexp.MustCompile(`^(\w+): \w+ (?:\(\*?(\w+)\) )?([\w.]+).*`)
+	return slices.DeleteFunc(lines, func(line string) bool {
+		name := strings.ReplaceAll(declaration.ReplaceAllString(line, "$1.$2.$3"), "..", ".")
+		return strings.Contains(changes, "`"+name+"`")
+	})
+}
+
+func TestReleasedNameChangesOnlyWithUpgradeStepSinceTheRelease(t *testing.T) {
+	changelog := strings.ReplaceAll(`## Unreleased
+### Breaking changes
+| change | upgrade step |
+|---|---|
+| 'store.Client.Get' and 'store.Entry.Key' are gone | Use 'store.Client.Scan'. |
+| 'store.Client.Put' is gone | |
+### Added
+| 'store.Client.Txn' | is new |
+## 1.1.0, 2027-02-01
+### Breaking changes
+| 'store.New' is gone | Use Open. |
+## 1.0.0, 2027-01-01
+### Breaking changes
+| 'store.Client.Delete' is gone | Keep the key. |
+`, "'", "`")
+	permitted := []string{"store: func (*Client) Get(string) error", "store: field Entry.Key string", "store: func New() *Client"}
+	refused := []string{"store: type Entry struct", "storev1: func New()"}
+	for _, method := range []string{"GetAll", "Scan", "Put", "Txn", "Delete"} {
+		refused = append(refused, "store: func (*Client) "+method+"()")
+	}
+	if got := unlisted(slices.Concat(permitted, refused), changelog, "1.0.0"); !slices.Equal(got, refused) {
+		t.Errorf("got %q, want %q", got, refused)
+	}
+}
+
 func TestReleasedCachesStartAnOfflineClient(t *testing.T) {
-	f := &fixture{T: t, ctx: context.Background(), namespace: "shop"}
+	f := &fixture{T: t, ctx: t.Context(), namespace: "shop"}
 	if *record != "" {
 		subscribeWithCache(f, "testdata/released/"+*record)
 	}

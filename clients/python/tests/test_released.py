@@ -5,6 +5,7 @@ import importlib
 import inspect
 import os
 import pkgutil
+import re
 import shutil
 import sys
 import types
@@ -15,6 +16,7 @@ import pytest
 import store_client
 from store_client import Client, StoreError
 
+CLIENTS = Path(__file__).parents[2]
 RELEASED = Path(__file__).parent / "released"
 API = RELEASED / "api.txt"
 PROTOCOLS = {f"__{prefix}{name}__" for prefix in ("", "a") for name in ("enter", "exit", "iter", "next")}
@@ -30,7 +32,28 @@ def environment(monkeypatch):
 
 
 def test_released_names_keep_their_signatures():
-    assert sorted(set(API.read_text().splitlines()) - set(describe_package())) == []
+    assert broken_promises() == []
+
+
+def test_only_a_change_with_an_upgrade_step_since_the_release_is_permitted():
+    changelog = """## Unreleased
+### Breaking changes
+| change | upgrade step |
+|---|---|
+| `Client.get` and `Lock` are gone | Use `Client.scan`. |
+| `Client.put` is gone | |
+### Added
+| `Client.txn` | is new |
+## 1.1.0, 2027-02-01
+### Breaking changes
+| `Lease` is gone | Use a lock. |
+## 1.0.0, 2027-01-01
+### Breaking changes
+| `Client.delete` is gone | Keep the key. |
+"""
+    permitted = ["Client.get() -> Entry", "Client.get accepts revision", "Lock is a object", "Lease"]
+    refused = ["Client.get_all()", "Client.scan()", "Client.put()", "Client.txn()", "Client.delete()", "aio.Lock"]
+    assert unlisted(permitted + refused, changelog, "1.0.0") == refused
 
 
 @pytest.mark.parametrize("commit", sorted(path.name for path in RELEASED.iterdir() if path.is_dir()))
@@ -38,6 +61,20 @@ def test_an_offline_client_starts_from_a_released_cache(commit, closed_port, tmp
     monkeypatch.setattr("store_client._config.FALLBACK_SECONDS", 0.05)
     with Client(closed_port, namespace="shop", timeout=0.1) as client:
         subscribe(client, shutil.copytree(RELEASED / commit, tmp_path / "cache"))
+
+
+def broken_promises():
+    missing = sorted(set(API.read_text().splitlines()) - set(describe_package()))
+    changelog = (CLIENTS.parent / "CHANGELOG.md").read_text(encoding="utf-8")
+    return unlisted(missing, changelog, (CLIENTS / "released-version").read_text().strip())
+
+
+def unlisted(lines, changelog, release):
+    """Returns the lines whose name is in no table of breaking changes above the release, or has no upgrade step."""
+    newer = changelog[: changelog.index(f"\n## {release},")]
+    tables = "".join(re.findall(r"(?m)^### Breaking changes\n((?:(?!#).*\n)*)", newer + "\n"))
+    changes = "".join(re.findall(r"(?m)^\|([^|\n]*)\| *[^|\s]", tables))
+    return [line for line in lines if f"`{re.match(r'[\w.]+', line)[0]}`" not in changes]
 
 
 def subscribe(client, cache):
@@ -119,6 +156,7 @@ def type_name(kind):
 
 
 if __name__ == "__main__":
-    API.write_text("\n".join(sorted({*API.read_text().splitlines(), *describe_package()})) + "\n")
+    assert not (broken := broken_promises()), broken
+    API.write_text("\n".join(sorted(set(describe_package()))) + "\n")
     with Client() as connected:
         subscribe(connected, RELEASED / sys.argv[1])
