@@ -2,20 +2,25 @@ package store_test
 
 import (
 	"context"
+	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/test/bufconn"
 
 	"store.dev/store"
+	pb "store.dev/store/storev1"
 )
 
 // gate is the port of a proxy. It closes new connections while it is down, and holds them while it is busy.
 type gate struct {
-	net.Listener
+	*bufconn.Listener
 	*proxy
 	down              atomic.Bool
 	refused, accepted atomic.Int32
@@ -76,26 +81,39 @@ func (g *gate) resume() {
 	}
 }
 
-// restarting is a cluster of three gates.
+// restarting is a cluster of three gates in front of a fakeNode. It uses no socket, so its tests run on a fake clock.
 type restarting struct {
 	*fixture
+	node        *fakeNode
 	gates       []*gate
 	client      *store.Client
 	restartedAt time.Time
 }
 
+func withRestarting(t *testing.T, test func(*restarting)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		alone(t, func(f *fixture) { test(f.restarting()) })
+	})
+}
+
 func (f *fixture) restarting() *restarting {
-	r := &restarting{fixture: f}
+	r := &restarting{fixture: f, node: &fakeNode{}}
+	node := r.node.connect(f)
 	var addresses []string
-	for range 3 {
-		g := &gate{Listener: must(net.Listen("tcp", "127.0.0.1:0")), proxy: f.proxy(), served: make(chan struct{})}
+	for i := range 3 {
+		g := &gate{Listener: bufconn.Listen(bufferBytes), proxy: newProxy(node), served: make(chan struct{})}
+		g.address = fmt.Sprint("127.0.0.1:", i+1)
 		g.resume()
 		server := grpc.NewServer(tolerantPings, grpc.UnknownServiceHandler(g.forward))
 		go server.Serve(g)
 		f.Cleanup(server.Stop)
-		r.gates, addresses = append(r.gates, g), append(addresses, g.Addr().String())
+		r.gates, addresses = append(r.gates, g), append(addresses, g.address)
 	}
-	r.client = f.client(store.WithEndpoints(addresses...), store.WithCA(""))
+	dialer := grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+		return r.gates[slices.Index(addresses, address)].DialContext(ctx)
+	})
+	r.client = f.client(store.WithEndpoints(addresses...), store.WithCA(""), store.WithDialOptions(dialer))
 	f.Cleanup(func() {
 		for _, g := range r.gates {
 			g.inject(nil)
@@ -160,8 +178,7 @@ func forEachFault(t *testing.T, test func(r *restarting, inject func(*gate))) {
 	t.Parallel()
 	for name, fault := range map[string]fault{"hangs": nil, "hangs when connected": hang, "has no leader": noLeader} {
 		t.Run(name, func(t *testing.T) {
-			parallel(t, func(f *fixture) {
-				r := f.restarting()
+			withRestarting(t, func(r *restarting) {
 				test(r, func(g *gate) {
 					if g.inject(fault); fault != nil {
 						g.resume()
@@ -174,32 +191,30 @@ func forEachFault(t *testing.T, test func(r *restarting, inject func(*gate))) {
 }
 
 func TestClientWaitsForBusyMemberAfterOutage(t *testing.T) {
-	parallel(t, func(f *fixture) {
-		r := f.restarting()
-		must(r.client.Register(f.ctx, instance("a", 80, 1), 24*time.Second))
+	withRestarting(t, func(r *restarting) {
+		must(r.client.Register(r.ctx, instance("a", 80, 1), 24*time.Second))
 		first := r.restart()
 		before := first.count("Heartbeat")
 		time.Sleep(4 * time.Second) // The member is busy for longer than an attempt, and than gRPC's backoff.
 		r.resumeExcept(nil)
-		f.eventually(func() bool { return first.count("Heartbeat") > before })
-		f.equal(r.connections(), 1)
+		r.eventually(func() bool { return first.count("Heartbeat") > before })
+		r.equal(r.connections(), 1)
 	})
 }
 
 func TestSubscriptionWaitsForBusyMemberAfterOutage(t *testing.T) {
-	parallel(t, func(f *fixture) {
-		r := f.restarting()
-		service := must(r.client.SubscribeService(f.ctx, "s"))
+	withRestarting(t, func(r *restarting) {
+		service := must(r.client.SubscribeService(r.ctx, "s"))
 		first := r.restart()
 		time.Sleep(6 * time.Second) // Longer than the timeout of a stream's first message.
 		first.inject(noLeader)
 		before := first.count("Subscribe")
 		r.resumeExcept(nil)
-		f.eventually(func() bool { return first.count("Subscribe") > before+1 })
+		r.eventually(func() bool { return first.count("Subscribe") > before+1 })
+		r.node.instance.Store(&pb.Instance{Service: "s", Node: "n", Id: "a"})
 		first.inject(nil)
-		must(f.admin.Register(f.ctx, instance("a", 80, 1), time.Hour))
-		f.awaitInstances(service, "a")
-		f.equal(r.connections(), 1)
+		r.awaitInstances(service, "a")
+		r.equal(r.connections(), 1)
 	})
 }
 

@@ -61,8 +61,12 @@ type proxy struct {
 
 var tolerantPings = grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second, PermitWithoutStream: true})
 
+func newProxy(node grpc.ClientConnInterface) *proxy {
+	return &proxy{node: node, calls: map[string]int{}, requests: map[string][]byte{}}
+}
+
 func (f *fixture) proxy(options ...grpc.ServerOption) *proxy {
-	p := &proxy{node: f.admin.Conn(), calls: map[string]int{}, requests: map[string][]byte{}}
+	p := newProxy(f.admin.Conn())
 	p.address = f.serve(grpc.NewServer(append(options, tolerantPings, grpc.UnknownServiceHandler(p.forward))...)).String()
 	return p
 }
