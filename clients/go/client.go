@@ -94,11 +94,7 @@ func (c *Client) spawn(f func()) bool {
 	if c.ctx.Err() != nil {
 		return false
 	}
-	c.goroutines.Add(1)
-	go func() {
-		defer c.goroutines.Done()
-		f()
-	}()
+	c.goroutines.Go(f)
 	return true
 }
 

@@ -121,11 +121,7 @@ func (c *Client) SubscribeConfigSet(ctx context.Context, selection ConfigSelecti
 	return &ConfigSetSubscription{s}, nil
 }
 
-func sortedSet(names []string) []string {
-	names = slices.Clone(names)
-	slices.Sort(names)
-	return slices.Compact(names)
-}
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
 
 // Current returns the last accepted set, or false if there is none.
 func (s *ConfigSetSubscription) Current() (ConfigSet, bool) { return s.subscriber.current() }

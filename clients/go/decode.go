@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -198,11 +199,7 @@ func findKey(keys []string, names ...string) *string {
 
 // assignKeys gives a key to a field that names it in a tag, and otherwise to the field with that name.
 func assignKeys(fields []*structField, members map[string]json.RawMessage) {
-	var keys []string
-	for key := range members {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
+	keys := slices.Sorted(maps.Keys(members))
 	free := slices.Clone(keys)
 	for _, f := range fields {
 		if f.key = findKey(keys, f.tagged...); f.key != nil {

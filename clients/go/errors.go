@@ -115,8 +115,7 @@ func contextError(err error) *Error {
 
 // translate converts the error of one attempt. A gRPC status does not say whether the request was sent.
 func translate(err error, sent bool) *Error {
-	var own *Error
-	if errors.As(err, &own) {
+	if own, ok := errors.AsType[*Error](err); ok {
 		return own
 	}
 	s := status.Convert(err)

@@ -241,11 +241,7 @@ func (p *linkPool) close() {
 	p.mu.Lock()
 	p.closed = true
 	for l := range p.open {
-		closing.Add(1)
-		go func() {
-			defer closing.Done()
-			l.close()
-		}()
+		closing.Go(l.close)
 	}
 	p.mu.Unlock()
 	closing.Wait()

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"log/slog"
 	"math/rand/v2"
@@ -35,7 +34,7 @@ func TestMain(m *testing.M) {
 	flag.Parse()
 	onlyReleased := regexp.MustCompile(`^\^?TestReleased[^|]*$`).MatchString(flag.Lookup("test.run").Value.String())
 	if onlyReleased || os.Getenv("STORE_TEST_NODE") != "" {
-		slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil)))
+		slog.SetDefault(slog.New(slog.DiscardHandler))
 		goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("os/signal.NotifyContext.func1")) // The fuzzer leaves that one.
 	}
 	command := exec.Command("./with-node", os.Args...)
@@ -66,7 +65,7 @@ func alone(t *testing.T, test func(*fixture)) {
 			t.Fatalf("%v\n%s", cause, debug.Stack())
 		}
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	// The first call registers the removal of all temporary directories, which must follow the closing of the clients that cache there.
 	t.TempDir()

@@ -137,10 +137,7 @@ func (s *serviceState) apply(message *pb.WatchServicesResponse) {
 
 func (s *serviceState) toProto() *pb.WatchServicesResponse {
 	if s.encoded == nil {
-		s.encoded = &pb.WatchServicesResponse{Services: []*pb.ServiceSummary{s.summary}}
-		for _, state := range s.instances {
-			s.encoded.Instances = append(s.encoded.Instances, state)
-		}
+		s.encoded = &pb.WatchServicesResponse{Services: []*pb.ServiceSummary{s.summary}, Instances: slices.Collect(maps.Values(s.instances))}
 	}
 	return s.encoded
 }

@@ -56,9 +56,7 @@ func (p *serviceParts) start(name string) {
 		what, follow = "the configuration store.traffic/"+p.name, func() error { return p.followPolicy(ctx) }
 	}
 	c := p.stream.client
-	p.goroutines.Add(1)
-	go func() {
-		defer p.goroutines.Done()
+	p.goroutines.Go(func() {
 		for delay := firstRefusalDelay; ctx.Err() == nil; delay = min(2*delay, lastRefusalDelay) {
 			err := follow()
 			if ctx.Err() != nil {
@@ -79,7 +77,7 @@ func (p *serviceParts) start(name string) {
 			})
 			c.sleep(ctx, delay)
 		}
-	}()
+	})
 }
 
 // settle runs update, which reports whether a part is complete. It then replaces the view if no other part is missing.

@@ -72,8 +72,8 @@ func (r *request) respond(result []any, err error) {
 }
 
 func code(err error) store.Code {
-	var failure *store.Error
-	if !errors.As(err, &failure) {
+	failure, ok := errors.AsType[*store.Error](err)
+	if !ok {
 		log.Fatalf("not an error of the client: %v", err)
 	}
 	return failure.Code
