@@ -68,9 +68,13 @@
     <logback.version>1.6.10</logback.version>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <!-- One version for all Jackson modules, which parse JSON and TOML and support the schema validator. -->
-    <jackson.version>2.23.1</jackson.version>
-    <!-- The last release series that works with Jackson 2. -->
-    <json-schema.version>2.0.8</json-schema.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Only for Armeria and fabric8, and for the annotations, which Jackson 3 shares. -->
+    <jackson2.version>2.23.1</jackson2.version>
+    <!-- A new version must not change the verdicts of stored schemas; see StableKeywords. -->
+    <json-schema.version>3.0.9</json-schema.version>
+    <!-- The schema validator's parser of dates and times. -->
+    <itu.version>1.17.0</itu.version>
     <fabric8.version>8.0.0</fabric8.version>
     <re2j.version>1.9</re2j.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -265,9 +269,21 @@
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.ethlo.time</groupId>
+        <artifactId>itu</artifactId>
+        <version>${itu.version}</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>
@@ -276,7 +292,7 @@
         <exclusions>
           <!-- Schemas are JSON only. -->
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>

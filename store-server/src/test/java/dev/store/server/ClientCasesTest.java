@@ -3,8 +3,6 @@ package dev.store.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
 import dev.store.api.client.Op;
 import dev.store.api.client.StoreClient;
@@ -42,6 +40,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the Java client against the cases that all clients share, which {@code clients/README.md} describes. */
 @Timeout(120)
@@ -56,7 +56,7 @@ class ClientCasesTest {
         return JSON.readTree(Path.of("../clients/cases/answers.json").toFile())
                 .get(kind)
                 .valueStream()
-                .map(one -> Named.of(one.get("name").asText(), one));
+                .map(one -> Named.of(one.get("name").asString(), one));
     }
 
     static Stream<Named<JsonNode>> values() throws IOException {
@@ -73,7 +73,7 @@ class ClientCasesTest {
 
     private static StoreClient connect(JsonNode caller) {
         Map<String, String> labels = new HashMap<>();
-        caller.path("labels").forEachEntry((name, value) -> labels.put(name, value.asText()));
+        caller.path("labels").forEachEntry((name, value) -> labels.put(name, value.asString()));
         return StoreClient.builder()
                 .endpoints(CLUSTER.get().node(0).clientEndpoint())
                 .namespace(CLUSTER.namespace())
@@ -91,9 +91,9 @@ class ClientCasesTest {
     void values(JsonNode given) throws IOException {
         try (StoreClient client = connect(given.path("caller"))) {
             ConfigFormat format =
-                    ConfigFormat.valueOf(given.get("type").asText().toUpperCase(Locale.ROOT));
+                    ConfigFormat.valueOf(given.get("type").asString().toUpperCase(Locale.ROOT));
             client.config()
-                    .publish(Draft.of("g/n", given.get("content").asText()).as(format))
+                    .publish(Draft.of("g/n", given.get("content").asString()).as(format))
                     .join();
 
             ConfigVersion version = client.config().structured("g/n").join();
@@ -117,14 +117,14 @@ class ClientCasesTest {
     void reads(JsonNode given) {
         try (StoreClient client = connect(given.path("caller"))) {
             given.get("stored")
-                    .forEachEntry(
-                            (key, value) -> client.kv().put(key, value.asText()).join());
+                    .forEachEntry((key, value) ->
+                            client.kv().put(key, value.asString()).join());
 
             TxnAnswer answer = client.kv()
                     .txn(Op.txn()
                             .then(given.get("keys")
                                     .valueStream()
-                                    .map(key -> Op.get(key.asText()))
+                                    .map(key -> Op.get(key.asString()))
                                     .toList()))
                     .join();
 
@@ -133,7 +133,7 @@ class ClientCasesTest {
                                 .map(entry -> entry.utf8())
                                 .findFirst()
                                 .orElse(null))
-                        .isEqualTo(given.get("values").get(i).textValue());
+                        .isEqualTo(given.get("values").get(i).stringValue());
             }
         }
     }
@@ -150,10 +150,10 @@ class ClientCasesTest {
             JsonNode canary = given.path("canary");
             canary.path("labels")
                     .forEachEntry((name, value) -> client.config()
-                            .startGray(policy("s", canary.get("policy")), GrayRule.label(name, value.asText()))
+                            .startGray(policy("s", canary.get("policy")), GrayRule.label(name, value.asString()))
                             .join());
             BalancerOptions options = BalancerOptions.DEFAULT.inZone(
-                    caller.path("zone").asText(), caller.path("region").asText());
+                    caller.path("zone").asString(), caller.path("region").asString());
 
             try (ServiceBalancer balancer = client.services().balancer("s", options)) {
                 balancer.ready().join();
@@ -171,7 +171,7 @@ class ClientCasesTest {
     }
 
     private static Draft policy(String service, JsonNode text) {
-        return Draft.of("store.traffic/" + service, text.asText()).as(ConfigFormat.YAML);
+        return Draft.of("store.traffic/" + service, text.asString()).as(ConfigFormat.YAML);
     }
 
     private static void register(JsonNode given) throws IOException {
@@ -179,7 +179,9 @@ class ClientCasesTest {
         for (JsonNode fields : given.get("instances")) {
             Instance.Builder instance = Instance.newBuilder();
             JsonFormat.parser().merge(fields.toString(), instance);
-            instance.setService(fields.path("service").asText("s")).setNode("n").setAddress("127.0.0.1");
+            instance.setService(fields.path("service").asString("s"))
+                    .setNode("n")
+                    .setAddress("127.0.0.1");
             instance.addChecks(Check.newBuilder()
                     .setName("up")
                     .setReported(ReportedCheck.getDefaultInstance())
@@ -205,7 +207,7 @@ class ClientCasesTest {
                     .setRef(InstanceRef.newBuilder()
                             .setService("s")
                             .setNode("n")
-                            .setId(id.asText()))
+                            .setId(id.asString()))
                     .setCheck("up")
                     .setStatus(HealthStatus.HEALTH_STATUS_CRITICAL)
                     .build());

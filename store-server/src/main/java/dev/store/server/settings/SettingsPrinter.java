@@ -1,6 +1,5 @@
 package dev.store.server.settings;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.store.server.core.settings.RawValue;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
@@ -8,6 +7,7 @@ import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsSection;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /** Prints the effective settings with the source of each value, as YAML or JSON. */
 public final class SettingsPrinter {
@@ -66,6 +66,6 @@ public final class SettingsPrinter {
 
     /** A JSON string, which is a YAML string too. */
     private static String quoted(String text) {
-        return "\"" + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(text)) + "\"";
+        return "\"" + String.valueOf(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + "\"";
     }
 }

@@ -3,7 +3,6 @@ package dev.store.server.authorization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.DynamicMessage;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangePasswordRequest;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the audit log lines that a real node writes for its calls. */
 @Timeout(120)
@@ -263,15 +263,15 @@ class AuditedCallsTest {
                 .map(line -> Stream.of(names)
                         .filter(line::has)
                         .map(line::get)
-                        .map(value -> value.isTextual() ? value.asText() : value.toString())
+                        .map(value -> value.isString() ? value.asString() : value.toString())
                         .collect(Collectors.joining(" ")));
     }
 
     private static Set<String> methodsWith(String event, String principal, List<JsonNode> lines) {
         return lines.stream()
-                .filter(line -> line.path("event").asText().equals(event))
-                .filter(line -> line.path("principal").asText().equals(principal))
-                .map(line -> line.path("method").asText())
+                .filter(line -> line.path("event").asString().equals(event))
+                .filter(line -> line.path("principal").asString().equals(principal))
+                .map(line -> line.path("method").asString())
                 .collect(Collectors.toSet());
     }
 

@@ -1,7 +1,5 @@
 package dev.store.server.authorization;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.api.files.MasterKeyFile;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
@@ -13,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A node that enforces access control and writes an audit log. */
 final class AuditedNode implements AutoCloseable {

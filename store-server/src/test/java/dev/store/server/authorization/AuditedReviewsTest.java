@@ -5,7 +5,6 @@ import static dev.store.server.testing.ConfigMessages.release;
 import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests what the audit log records about reviews, and that a change request keeps a secret. */
 class AuditedReviewsTest {
@@ -70,7 +70,7 @@ class AuditedReviewsTest {
 
         List<JsonNode> acts = events("act");
         assertThat(acts)
-                .extracting(line -> line.path("method").asText().replace("store.v1.", ""))
+                .extracting(line -> line.path("method").asString().replace("store.v1.", ""))
                 .containsExactly(
                         "Review/SetRule", "Review/Approve", "Review/Reject", "Config/Publish", "Review/DeleteRule");
         assertThat(acts.get(3).toString()).contains("checkout is down");
@@ -158,7 +158,7 @@ class AuditedReviewsTest {
 
     private static List<JsonNode> events(String event) throws IOException {
         return node.newLines().stream()
-                .filter(line -> line.path("event").asText().equals(event))
+                .filter(line -> line.path("event").asString().equals(event))
                 .toList();
     }
 

@@ -73,8 +73,8 @@ class JsonApiPermissionsTest extends OneNode {
             assertThat(audited.newLines())
                     .allSatisfy(line -> assertThat(line.toString())
                             .contains("\"interface\":\"api\"", "127.0.0.1", "store.v1.KV/Put"))
-                    .extracting(line -> line.get("event").asText() + " "
-                            + line.get("principal").asText())
+                    .extracting(line -> line.get("event").asString() + " "
+                            + line.get("principal").asString())
                     .containsExactlyInAnyOrder("change token:root", "refused token:viewer");
         }
     }

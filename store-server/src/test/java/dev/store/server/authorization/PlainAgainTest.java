@@ -114,7 +114,7 @@ class PlainAgainTest {
 
     private static List<String> adminActions() throws IOException {
         return node.newLines().stream()
-                .filter(line -> line.path("event").asText().equals("act"))
+                .filter(line -> line.path("event").asString().equals("act"))
                 .map(Object::toString)
                 .toList();
     }

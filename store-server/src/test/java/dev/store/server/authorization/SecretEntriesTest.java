@@ -321,10 +321,10 @@ class SecretEntriesTest {
                 .containsExactly(CONTENT);
 
         assertThat(node.newLines())
-                .filteredOn(line -> line.at("/what/key/group").asText().equals("audited"))
+                .filteredOn(line -> line.at("/what/key/group").asString().equals("audited"))
                 .extracting(line ->
-                        line.get("event").asText() + " " + line.get("method").asText() + " "
-                                + line.at("/what/key/name").asText() + " " + line.at("/what/version"))
+                        line.get("event").asString() + " " + line.get("method").asString() + " "
+                                + line.at("/what/key/name").asString() + " " + line.at("/what/version"))
                 .containsExactly(
                         "reveal store.v1.Config/Diff db 1",
                         "reveal store.v1.Config/Get db 1",

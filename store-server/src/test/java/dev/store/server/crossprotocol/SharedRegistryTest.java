@@ -106,7 +106,7 @@ class SharedRegistryTest {
                 service -> http.get("/eureka/apps/" + service)
                         .path("application")
                         .path("instance")
-                        .findValuesAsText("status")
+                        .findValuesAsString("status")
                         .contains("UP"));
         finders.put("xDS", service -> xdsEndpoints(service) > 0);
         finders.put("DNS", service -> dnsAddresses(service) > 0);
@@ -209,7 +209,7 @@ class SharedRegistryTest {
         assertThat(xdsEndpoints("loop")).isEqualTo(3);
         assertThat(new HttpCalls(node().clientEndpoint())
                         .get("/eureka/apps/loop")
-                        .findValuesAsText("status"))
+                        .findValuesAsString("status"))
                 .filteredOn("UP"::equals)
                 .hasSize(3);
         try (StoreClient store = node().connect();

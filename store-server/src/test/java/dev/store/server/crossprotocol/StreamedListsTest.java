@@ -36,7 +36,7 @@ class StreamedListsTest extends OneNode {
                 "/v1/health/service/web",
                 "/v1/catalog/node/host?pretty",
                 "/v1/agent/services")) {
-            assertThat(http.get(path).findValuesAsText("m11"))
+            assertThat(http.get(path).findValuesAsString("m11"))
                     .as(path)
                     .hasSize(INSTANCES)
                     .containsOnly(value);

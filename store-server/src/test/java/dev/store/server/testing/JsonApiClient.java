@@ -1,7 +1,5 @@
 package dev.store.server.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,6 +11,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Calls a node's JSON API with the JDK's HTTP client. Headers are given as alternating names and values. */
 public final class JsonApiClient {
@@ -72,8 +72,8 @@ public final class JsonApiClient {
         /** The status, reason and message of an error response. */
         public String error() throws IOException {
             JsonNode error = JSON.readTree(body).path("error");
-            return status + " " + error.path("reason").asText() + " "
-                    + error.path("message").asText();
+            return status + " " + error.path("reason").asString() + " "
+                    + error.path("message").asString();
         }
 
         /** Skips to the next event that has a value at this JSON pointer. */

@@ -1,8 +1,5 @@
 package dev.store.server.compat.consul;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MemberRole;
@@ -20,6 +17,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The routes that describe the cluster and the emulated agent: status, members, datacenters, Raft configuration and
@@ -96,7 +96,7 @@ final class StatusRoutes {
     }
 
     private static ConsulResponse leader(List<Member> members) {
-        return ConsulResponse.json(TextNode.valueOf(members.stream()
+        return ConsulResponse.json(StringNode.valueOf(members.stream()
                 .filter(member -> member.getRole() == MemberRole.MEMBER_ROLE_LEADER)
                 .map(Member::getRaftEndpoint)
                 .findFirst()

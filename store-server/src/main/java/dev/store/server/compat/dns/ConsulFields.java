@@ -1,15 +1,17 @@
 package dev.store.server.compat.dns;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.core.records.Instances;
 import java.util.Map;
 import java.util.TreeMap;
 import org.xbill.DNS.Type;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads the Consul-specific fields of instances and nodes that affect DNS responses. Consul's HTTP API stores them as
@@ -19,7 +21,7 @@ final class ConsulFields {
     private static final String SOURCE = "consul.source";
     private static final String TAGGED_ADDRESSES = "consul.taggedAddresses";
     private static final String NODE = "consul.node";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.DEFAULT;
 
     private ConsulFields() {}
 
@@ -56,7 +58,7 @@ final class ConsulFields {
         json(source, NODE)
                 .path("Meta")
                 .properties()
-                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry -> metadata.put(entry.getKey(), LenientJson.text(entry.getValue())));
         return metadata;
     }
 
@@ -77,14 +79,14 @@ final class ConsulFields {
 
     /** The tagged address of a node is a string, and that of a service is an object. */
     private static String address(JsonNode tagged) {
-        return (tagged.isObject() ? tagged.path("Address") : tagged).asText("");
+        return (tagged.isObject() ? tagged.path("Address") : tagged).asString("");
     }
 
     private static JsonNode json(Instance instance, String field) {
         String text = instance.getAdapterFieldsOrDefault(field, "");
         try {
             return text.isEmpty() ? MissingNode.getInstance() : JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // A gRPC client can write any text into the field.
             return MissingNode.getInstance();
         }

@@ -1,11 +1,11 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.core.http.ListBody;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A cache of an encoded list of applications, which all clients share until the list changes. A very long list is not cached. */
 final class ApplicationListCache {

@@ -1,11 +1,10 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Stores the parts of a Eureka registration for which {@link Instance} has no field. Most are stored as adapter fields
@@ -80,7 +82,7 @@ final class EurekaFields {
     /** A JSON object with the metadata of {@code AmazonInfo}. */
     private static final String AMAZON_METADATA = "amazonMetadata";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.DEFAULT;
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._:@-]{1," + Limits.DISCOVERY_NAME_CHARACTERS + "}");
 
     private EurekaFields() {}
@@ -187,11 +189,10 @@ final class EurekaFields {
             if (json != null) {
                 JSON.readTree(json)
                         .properties()
-                        .forEach(entry ->
-                                entries.put(entry.getKey(), entry.getValue().asText()));
+                        .forEach(entry -> entries.put(entry.getKey(), LenientJson.text(entry.getValue())));
             }
             return entries;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // A gRPC client can write any text into the field, and that must not break the list for everyone.
             return entries;
         }

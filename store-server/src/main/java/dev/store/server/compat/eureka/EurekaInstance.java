@@ -1,7 +1,5 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
@@ -12,6 +10,8 @@ import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An instance as Eureka shows it, whichever API it was registered through.

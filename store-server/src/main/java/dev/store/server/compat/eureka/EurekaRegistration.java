@@ -1,14 +1,15 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
+import dev.store.server.core.json.LenientJson;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Translates a Eureka registration into a Store instance, without regard to earlier registrations. {@link EurekaWrites}
@@ -109,7 +110,7 @@ final class EurekaRegistration {
     private static void addPort(Instance.Builder instance, JsonNode form, String field, boolean secure) {
         JsonNode port = form.path(field);
         JsonNode flag = port.path("@enabled");
-        boolean enabled = flag.isMissingNode() ? !secure : flag.asBoolean();
+        boolean enabled = flag.isMissingNode() ? !secure : LenientJson.toBoolean(flag, false);
         long number = port.isObject() && !port.has("$") ? 0 : LenientFields.number(form, field, 0);
         boolean named = port.isObject() ? port.has("$") : form.hasNonNull(field);
         EurekaFields.set(instance, field, named ? number : secure ? DEFAULT_SECURE_PORT : DEFAULT_PORT);

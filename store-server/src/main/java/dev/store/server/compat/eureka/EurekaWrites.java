@@ -1,6 +1,5 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.QueryParams;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -30,6 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Eureka's write operations, translated into calls of the discovery service. Most depend on the stored instance, so

@@ -1,15 +1,12 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterables;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.LargeHttpResponses;
+import dev.store.server.core.json.LenientJson;
 import java.io.ByteArrayInputStream;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +17,10 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Converts between XML and the tree of Eureka's JSON format. Attributes are fields that start with {@code @}, and the
@@ -74,7 +75,7 @@ final class EurekaXml {
                 case XMLStreamConstants.END_ELEMENT -> {
                     String content = text.toString().strip();
                     if (fields.isEmpty()) {
-                        return TextNode.valueOf(content);
+                        return StringNode.valueOf(content);
                     }
                     if (!content.isEmpty()) {
                         fields.put("$", content);
@@ -149,7 +150,7 @@ final class EurekaXml {
                 xml.append(' ')
                         .append(field.getKey(), 1, field.getKey().length())
                         .append("=\"");
-                escape(xml, field.getValue().asText());
+                escape(xml, LenientJson.text(field.getValue()));
                 xml.append('"');
             }
         }
@@ -157,13 +158,13 @@ final class EurekaXml {
         if (value.isObject()) {
             for (Map.Entry<String, JsonNode> field : value.properties()) {
                 if (field.getKey().equals("$")) {
-                    escape(xml, field.getValue().asText());
+                    escape(xml, LenientJson.text(field.getValue()));
                 } else if (!field.getKey().startsWith("@")) {
                     write(xml, elementName(field.getKey()), field.getValue());
                 }
             }
         } else {
-            escape(xml, value.asText());
+            escape(xml, LenientJson.text(value));
         }
         xml.append("</").append(name).append('>');
     }
@@ -179,7 +180,7 @@ final class EurekaXml {
             if (!entry.getKey().isEmpty() && !entry.getKey().equals("@class")) {
                 String name = XmlNames.encode(entry.getKey());
                 xml.append('<').append(name).append('>');
-                escape(xml, entry.getValue().asText());
+                escape(xml, LenientJson.text(entry.getValue()));
                 xml.append("</").append(name).append('>');
             }
         }

@@ -1,7 +1,9 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.core.io.NumberInput;
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
+import tools.jackson.core.io.NumberInput;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the fields of a registration leniently. Eureka's clients send numbers as strings and strings as numbers, and
@@ -19,13 +21,13 @@ final class LenientFields {
             return "";
         }
         if (value.isObject() && value.path("$").isValueNode()) {
-            return value.path("$").asText();
+            return LenientJson.text(value.path("$"));
         }
         if (!value.isValueNode()) {
-            throw EurekaException.badRequest(
-                    sanitize(field) + ": " + sanitize(value.toString()) + " (expected: a string)");
+            throw EurekaException.badRequest(sanitize(field) + ": "
+                    + sanitize(JsonMappers.DEFAULT.writeValueAsString(value)) + " (expected: a string)");
         }
-        return value.asText();
+        return value.asString();
     }
 
     /** A field as a 32-bit integer. */

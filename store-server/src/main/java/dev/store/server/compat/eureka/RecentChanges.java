@@ -1,6 +1,5 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -26,6 +25,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tracks the registry changes of the last three minutes, which Eureka clients fetch as {@code apps/delta} and apply to

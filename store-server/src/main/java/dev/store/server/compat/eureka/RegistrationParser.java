@@ -1,16 +1,16 @@
 package dev.store.server.compat.eureka;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Parses a registration in JSON or XML into one tree. Eureka's two decoders differ in small ways, and this class applies those
@@ -18,9 +18,8 @@ import java.util.Locale;
  */
 final class RegistrationParser {
     /** Keeps the digits of a number in metadata, such as the version {@code 1.10}. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
+    private static final ObjectMapper JSON = JsonMappers.mapper(JsonMappers.limits())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
     private RegistrationParser() {}
@@ -43,10 +42,10 @@ final class RegistrationParser {
         if (tree.path("instance") instanceof ObjectNode form) {
             List.of("status", "overriddenStatus", "overriddenstatus").forEach(field -> toUpperCase(form, field));
             if (form.path("port") instanceof ObjectNode port) {
-                port.put("@enabled", !port.path("@enabled").asText().equals("false"));
+                port.put("@enabled", !port.path("@enabled").asString("").equals("false"));
             }
             if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
-                    && dataCenter.path("name").asText().equalsIgnoreCase(EurekaRegistration.AMAZON)) {
+                    && dataCenter.path("name").asString("").equalsIgnoreCase(EurekaRegistration.AMAZON)) {
                 dataCenter.put("name", EurekaRegistration.AMAZON);
             }
         }
@@ -58,11 +57,11 @@ final class RegistrationParser {
         if (tree.path("instance") instanceof ObjectNode form) {
             toUpperCase(form, "appGroupName");
             if (form.path("dataCenterInfo") instanceof ObjectNode dataCenter
-                    && dataCenter.path("@class").asText().equals(EurekaRegistration.AMAZON_CLASS)) {
+                    && dataCenter.path("@class").asString("").equals(EurekaRegistration.AMAZON_CLASS)) {
                 dataCenter.put("name", EurekaRegistration.AMAZON);
             }
             // Early Spring Cloud clients put their id into the metadata.
-            String id = form.path("metadata").path("instanceId").asText();
+            String id = LenientJson.text(form.path("metadata").path("instanceId"));
             String host = LenientFields.of(form, "hostName");
             if (!form.hasNonNull("instanceId") && !id.isBlank()) {
                 form.put("instanceId", id.startsWith(host) ? id : host + ":" + id);
@@ -75,11 +74,11 @@ final class RegistrationParser {
         try {
             JsonNode tree = JSON.readTree(body);
             return tree == null ? MissingNode.getInstance() : tree;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException | NumberFormatException e) {
+            throw EurekaException.badRequest("JSON: cannot be read");
+        } catch (JacksonException e) {
             throw EurekaException.badRequest("JSON: cannot be read at line "
                     + (e.getLocation() == null ? 1 : e.getLocation().getLineNr()));
-        } catch (IOException | NumberFormatException e) {
-            throw EurekaException.badRequest("JSON: cannot be read");
         }
     }
 

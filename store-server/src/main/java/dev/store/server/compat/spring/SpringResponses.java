@@ -1,20 +1,21 @@
 package dev.store.server.compat.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
+import dev.store.server.core.json.JsonMappers;
 import dev.store.server.core.spring.Property;
 import dev.store.server.core.spring.SecretMarks;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Computes the response to one request.
@@ -28,7 +29,7 @@ record SpringResponses(
     /** The media type of the Spring Cloud Config client. It adds the origin to each value. */
     static final MediaType V2 = MediaType.parse("application/vnd.spring-cloud.config-server.v2+json");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.DEFAULT;
 
     /**
      * A computed response.
@@ -145,7 +146,7 @@ record SpringResponses(
         try {
             JSON.writeValue(body, tree);
             return HttpData.wrap(body.toByteArray());
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             // Jackson wraps the refusals of the budget and of encrypted values.
             if (e.getCause() instanceof RuntimeException refusal) {
                 throw refusal;

@@ -1,17 +1,17 @@
 package dev.store.server.compat.zookeeper;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.core.records.Instances;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads the JSON of Curator's service discovery. Spring Cloud Zookeeper and Dubbo's application-level registration use the same
@@ -26,11 +26,8 @@ final class CuratorJson {
 
     /** Holds the mapper, which a node without registrations never has to load. */
     private static final class Mapper {
-        static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(MAX_DEPTH)
-                        .build())
-                .build());
+        static final ObjectMapper JSON = JsonMappers.mapper(JsonMappers.limits().maxNestingDepth(MAX_DEPTH))
+                .build();
     }
 
     /** Whether data starts like a JSON object. No other data can become an instance. */
@@ -57,15 +54,15 @@ final class CuratorJson {
         json.path("payload").path("metadata").properties().stream()
                 .filter(entry ->
                         entry.getValue().isValueNode() && !entry.getValue().isNull())
-                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asString()));
         String status = metadata.getOrDefault(SPRING_STATUS, "");
         Instance.Builder instance = InstanceFields.at(service, text(json.path("address")))
                 .setId(id)
-                .setDraining(
-                        !json.path("enabled").asBoolean(true) || !(status.isBlank() || status.equalsIgnoreCase("UP")));
+                .setDraining(!LenientJson.toBoolean(json.path("enabled"), true)
+                        || !(status.isBlank() || status.equalsIgnoreCase("UP")));
         InstanceFields.putMetadata(instance, metadata);
         if (metadata.keySet().stream().anyMatch(name -> name.startsWith("dubbo."))) {
-            addDubboFields(instance, json.path("port").asInt(), metadata);
+            addDubboFields(instance, LenientJson.toInt(json.path("port")), metadata);
         } else {
             addPorts(instance, json);
             // The default weight of Spring Cloud LoadBalancer is 1.
@@ -76,8 +73,8 @@ final class CuratorJson {
 
     /** Spring's port serves HTTP. Curator itself does not say what a port serves. */
     private static void addPorts(Instance.Builder instance, JsonNode json) {
-        int port = json.path("port").asInt();
-        int tlsPort = json.path("sslPort").asInt();
+        int port = LenientJson.toInt(json.path("port"));
+        int tlsPort = LenientJson.toInt(json.path("sslPort"));
         String protocol = text(json.path("payload").path("@class")).startsWith("org.springframework.") ? "http" : "";
         if (port != tlsPort) {
             InstanceFields.addPort(instance, protocol, port, protocol);
@@ -88,12 +85,12 @@ final class CuratorJson {
     /** The parameters of Dubbo's metadata service include the settings of the whole provider. */
     private static void addDubboFields(Instance.Builder instance, int port, Map<String, String> metadata) {
         JsonNode provider = parse(metadata.getOrDefault("dubbo.metadata-service.url-params", ""));
-        boolean tls = provider.path("ssl-enabled").asBoolean();
+        boolean tls = LenientJson.toBoolean(provider.path("ssl-enabled"), false);
         JsonNode endpoints = parse(metadata.getOrDefault("dubbo.endpoints", ""));
         // The registered port comes first, which makes it the default port.
         for (boolean registered : new boolean[] {true, false}) {
             for (JsonNode endpoint : endpoints) {
-                int number = endpoint.path("port").asInt();
+                int number = LenientJson.toInt(endpoint.path("port"));
                 if ((number == port) == registered && instance.getPortsCount() < Limits.INSTANCE_PORTS) {
                     InstanceFields.addDubboPort(instance, text(endpoint.path("protocol")), number, tls);
                 }
@@ -103,20 +100,18 @@ final class CuratorJson {
             InstanceFields.addPort(instance, "", port, "");
         }
         InstanceFields.setWeight(
-                instance,
-                metadata.getOrDefault("weight", provider.path("weight").asText()),
-                1);
+                instance, metadata.getOrDefault("weight", LenientJson.text(provider.path("weight"))), 1);
     }
 
     private static String text(JsonNode value) {
-        return value.isTextual() ? value.textValue() : "";
+        return value.stringValue("");
     }
 
     /** Returns a missing node for malformed JSON. */
     private static JsonNode parse(String text) {
         try {
             return Mapper.JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             return MissingNode.getInstance();
         }
     }

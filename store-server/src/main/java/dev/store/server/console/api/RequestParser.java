@@ -1,11 +1,5 @@
 package dev.store.server.console.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -18,10 +12,11 @@ import com.google.protobuf.Message;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.core.http.JsonErrors;
-import java.io.IOException;
+import dev.store.server.core.json.JsonMappers;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
@@ -30,6 +25,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses a request in the proto3 JSON format. Protobuf's own {@code JsonFormat} is not used, because it accepts invalid
@@ -46,8 +49,8 @@ final class RequestParser {
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,20}");
     private static final Pattern DECIMAL =
             Pattern.compile("NaN|-?Infinity|-?[0-9]{1,400}(\\.[0-9]{1,400})?([eE][+-]?[0-9]{1,3})?");
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+    private static final JsonFactory JSON = JsonMappers.factory(JsonMappers.limits())
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -69,7 +72,8 @@ final class RequestParser {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
-            try (JsonParser json = JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+            try (JsonParser json = JSON.createParser(
+                    ObjectReadContext.empty(), text.startsWith("\uFEFF") ? text.substring(1) : text)) {
                 if (json.nextToken() == null) {
                     return prototype;
                 }
@@ -79,22 +83,22 @@ final class RequestParser {
                 }
                 return request;
             }
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
             String place = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
             throw invalid("", Ascii.truncate(JsonErrors.reason(e), 200, "…") + place, "JSON");
-        } catch (IOException e) {
+        } catch (CharacterCodingException e) {
             throw invalid("", "invalid UTF-8", "JSON in UTF-8");
         }
     }
 
-    private Message message(Message.Builder builder, String path, int depth) throws IOException {
+    private Message message(Message.Builder builder, String path, int depth) {
         require(json.currentToken() == JsonToken.START_OBJECT, path, "an object");
         if (depth > MAX_DEPTH) {
             throw invalid("", "nested too deeply", "at most " + MAX_DEPTH + " levels of messages");
         }
         Set<FieldDescriptor> seen = new HashSet<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             String at = (path.isEmpty() ? "" : path + ".") + shortened(name);
             FieldDescriptor field = field(builder.getDescriptorForType(), name, at);
@@ -117,7 +121,7 @@ final class RequestParser {
         throw invalid(path, "unknown field", type.getFields().isEmpty() ? "no fields" : oneOf(type.getFields()));
     }
 
-    private void set(Message.Builder builder, FieldDescriptor field, String path, int depth) throws IOException {
+    private void set(Message.Builder builder, FieldDescriptor field, String path, int depth) {
         OneofDescriptor group = field.getRealContainingOneof();
         if (group != null && builder.hasOneof(group)) {
             String other = builder.getOneofFieldDescriptor(group).getName();
@@ -135,11 +139,11 @@ final class RequestParser {
         }
     }
 
-    private void addEntries(Message.Builder builder, FieldDescriptor map, String path, int depth) throws IOException {
+    private void addEntries(Message.Builder builder, FieldDescriptor map, String path, int depth) {
         require(json.currentToken() == JsonToken.START_OBJECT, path, "an object");
         FieldDescriptor key = map.getMessageType().findFieldByName("key");
         FieldDescriptor value = map.getMessageType().findFieldByName("value");
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String at = path + "." + shortened(json.currentName());
             Message.Builder entry = builder.newBuilderForField(map);
             entry.setField(key, value(entry, key, at, depth));
@@ -149,7 +153,7 @@ final class RequestParser {
         }
     }
 
-    private Object value(Message.Builder parent, FieldDescriptor field, String path, int depth) throws IOException {
+    private Object value(Message.Builder parent, FieldDescriptor field, String path, int depth) {
         if (++values > MAX_VALUES) {
             throw new StoreException(
                     ErrorCode.TOO_LARGE, "request: too many JSON values (expected: at most " + MAX_VALUES + ")");
@@ -173,12 +177,12 @@ final class RequestParser {
     }
 
     private boolean isString() {
-        return json.currentToken() == JsonToken.VALUE_STRING || json.currentToken() == JsonToken.FIELD_NAME;
+        return json.currentToken() == JsonToken.VALUE_STRING || json.currentToken() == JsonToken.PROPERTY_NAME;
     }
 
-    private String string(String path) throws IOException {
+    private String string(String path) {
         require(isString(), path, "a string");
-        String text = json.getText();
+        String text = json.getString();
         // Protobuf would store a question mark in its place.
         if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
             throw invalid(path, "an unpaired surrogate", "Unicode text");
@@ -186,18 +190,18 @@ final class RequestParser {
         return text;
     }
 
-    private ByteString bytes(String path) throws IOException {
+    private ByteString bytes(String path) {
         require(isString(), path, "a base64 string");
         try {
-            return ByteString.copyFrom(
-                    Base64.getDecoder().decode(json.getText().replace('-', '+').replace('_', '/')));
+            return ByteString.copyFrom(Base64.getDecoder()
+                    .decode(json.getString().replace('-', '+').replace('_', '/')));
         } catch (IllegalArgumentException e) {
             throw invalid(path, "invalid base64", "a base64 string, because the field holds bytes");
         }
     }
 
-    private EnumValueDescriptor constant(EnumDescriptor type, String path) throws IOException {
-        String text = json.getText();
+    private EnumValueDescriptor constant(EnumDescriptor type, String path) {
+        String text = json.getString();
         for (EnumValueDescriptor value : type.getValues()) {
             if (text.equals(isString() ? value.getName() : Integer.toString(value.getNumber()))) {
                 return value;
@@ -206,10 +210,10 @@ final class RequestParser {
         throw invalid(path, found(), oneOf(type.getValues()));
     }
 
-    private BigInteger integer(String path, int bits, boolean signed) throws IOException {
+    private BigInteger integer(String path, int bits, boolean signed) {
         BigInteger least = signed ? BigInteger.ONE.shiftLeft(bits - 1).negate() : BigInteger.ZERO;
         BigInteger most = BigInteger.ONE.shiftLeft(signed ? bits - 1 : bits).subtract(BigInteger.ONE);
-        BigInteger number = wholeNumber(json.getText());
+        BigInteger number = wholeNumber(json.getString());
         if (number == null || number.compareTo(least) < 0 || number.compareTo(most) > 0) {
             throw invalid(path, found(), "an integer from " + least + " to " + most);
         }
@@ -231,24 +235,24 @@ final class RequestParser {
         }
     }
 
-    private double decimal(String path) throws IOException {
-        require(DECIMAL.matcher(json.getText()).matches(), path, "a number");
-        return Double.parseDouble(json.getText());
+    private double decimal(String path) {
+        require(DECIMAL.matcher(json.getString()).matches(), path, "a number");
+        return Double.parseDouble(json.getString());
     }
 
-    private void require(boolean condition, String path, String expected) throws IOException {
+    private void require(boolean condition, String path, String expected) {
         if (!condition) {
             throw invalid(path, found(), expected);
         }
     }
 
     /** Describes the current token. */
-    private String found() throws IOException {
+    private String found() {
         return switch (json.currentToken()) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
-            case VALUE_STRING -> '"' + shortened(json.getText()) + '"';
-            default -> shortened(json.getText());
+            case VALUE_STRING -> '"' + shortened(json.getString()) + '"';
+            default -> shortened(json.getString());
         };
     }
 

@@ -1,16 +1,16 @@
 package dev.store.server.console.openapi;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.console.api.ApiMethod;
 import dev.store.server.console.api.ApiMethods;
 import dev.store.server.console.api.JsonApi;
 import dev.store.server.core.http.ApiErrors;
+import dev.store.server.core.json.JsonMappers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Generates the OpenAPI 3.1 document of the JSON API from the proto descriptors. The parts that do not depend on the
@@ -52,7 +52,7 @@ public final class OpenApiDocument {
 
     private static ObjectNode base() {
         try (InputStream base = OpenApiDocument.class.getResourceAsStream("base.json")) {
-            return (ObjectNode) new ObjectMapper().readTree(base);
+            return (ObjectNode) JsonMappers.DEFAULT.readTree(base);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,5 @@
 package dev.store.server.core.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigType;
@@ -19,6 +17,8 @@ import dev.store.server.core.traffic.UpgradeCheck;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads gateways from the configuration entries that hold them. */
 public final class GatewayParser {

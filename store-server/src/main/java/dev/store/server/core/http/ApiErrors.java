@@ -1,7 +1,5 @@
 package dev.store.server.core.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
@@ -15,6 +13,8 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import io.grpc.Status;
 import java.util.TreeMap;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Builds the error responses of the JSON API: {@code {"error": {"code", "reason", "message", "metadata"}}}. The class

@@ -1,12 +1,12 @@
 package dev.store.server.core.http;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.grpc.Status;
 import java.util.Objects;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Builds HTTP error responses: a status that is derived from the gRPC code, and a JSON object with the message and that
@@ -45,7 +45,7 @@ public final class HttpErrors {
 
     /** Encodes a string as a JSON string literal. */
     public static String quoted(String text) {
-        return TextNode.valueOf(text).toString();
+        return StringNode.valueOf(text).toString();
     }
 
     /** The HTTP status for a gRPC code. */

@@ -1,31 +1,29 @@
 package dev.store.server.core.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.node.POJONode;
 import com.google.common.collect.AbstractIterator;
 import com.linecorp.armeria.common.HttpData;
+import dev.store.server.core.json.JsonMappers;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.node.POJONode;
 
 /**
  * Serializes a JSON tree in chunks, each when it is asked for. The tree may contain {@linkplain #array lazy arrays} and
  * {@linkplain #object objects}, so neither the text nor the tree of a long list is ever in memory as a whole.
  */
 public final class JsonChunks extends AbstractIterator<HttpData> {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = JsonMappers.DEFAULT;
 
     private final ByteArrayOutputStream text = new ByteArrayOutputStream();
-    private final SerializerProvider serializers = MAPPER.getSerializerProviderInstance();
     private final JsonGenerator json;
 
     /** The unwritten elements or fields of the open arrays and objects, the innermost first. The last one holds the root. */
@@ -36,11 +34,7 @@ public final class JsonChunks extends AbstractIterator<HttpData> {
     private record LazyObject(Iterable<Map.Entry<String, JsonNode>> fields) {}
 
     public JsonChunks(JsonNode root, boolean pretty) {
-        try {
-            json = (pretty ? MAPPER.writerWithDefaultPrettyPrinter() : MAPPER.writer()).createGenerator(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
+        json = (pretty ? MAPPER.writerWithDefaultPrettyPrinter() : MAPPER.writer()).createGenerator(text);
         open.push(List.of(root).iterator());
     }
 
@@ -61,23 +55,19 @@ public final class JsonChunks extends AbstractIterator<HttpData> {
 
     @Override
     protected @Nullable HttpData computeNext() {
-        try {
-            while (!open.isEmpty() && text.size() < LargeHttpResponses.BYTES) {
-                step();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the response as JSON", e);
+        while (!open.isEmpty() && text.size() < LargeHttpResponses.BYTES) {
+            step();
         }
         byte[] chunk = text.toByteArray();
         text.reset();
         return chunk.length == 0 ? endOfData() : HttpData.wrap(chunk);
     }
 
-    private void step() throws IOException {
+    private void step() {
         if (open.element().hasNext()) {
             Object next = open.element().next();
             if (next instanceof Map.Entry<?, ?> field) {
-                json.writeFieldName((String) field.getKey());
+                json.writeName((String) field.getKey());
                 next = field.getValue();
             }
             begin((JsonNode) next);
@@ -86,14 +76,14 @@ public final class JsonChunks extends AbstractIterator<HttpData> {
         open.pop();
         if (open.isEmpty()) {
             json.close();
-        } else if (json.getOutputContext().inArray()) {
+        } else if (json.streamWriteContext().inArray()) {
             json.writeEndArray();
         } else {
             json.writeEndObject();
         }
     }
 
-    private void begin(JsonNode value) throws IOException {
+    private void begin(JsonNode value) {
         Iterable<? extends JsonNode> elements = value.isArray() ? value : lazyElements(value);
         if (elements != null) {
             json.writeStartArray();
@@ -105,7 +95,7 @@ public final class JsonChunks extends AbstractIterator<HttpData> {
             json.writeStartObject();
             open.push(lazy.fields.iterator());
         } else {
-            value.serialize(json, serializers);
+            value.serialize(json, (SerializationContext) json.objectWriteContext());
         }
     }
 }

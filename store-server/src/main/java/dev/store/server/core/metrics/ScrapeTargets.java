@@ -1,6 +1,5 @@
 package dev.store.server.core.metrics;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.FluentIterable;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Serves {@code /sd/prometheus}, the service instances as targets for Prometheus' {@code http_sd_configs}. Critical

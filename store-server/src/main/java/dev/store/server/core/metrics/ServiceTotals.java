@@ -1,11 +1,11 @@
 package dev.store.server.core.metrics;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The instance counts of a service, and the sum of one numeric metadata field. */
 final class ServiceTotals {

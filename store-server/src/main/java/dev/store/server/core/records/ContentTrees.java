@@ -1,10 +1,10 @@
 package dev.store.server.core.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Parses configuration contents, for modules that interpret them. */
 @FunctionalInterface

@@ -1,13 +1,13 @@
 package dev.store.server.core.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * An unquoted YAML scalar such as {@code 0042} or {@code True}, kept as a string in its original spelling. Code that
  * expects a number or a boolean calls {@link #typed}.
  */
-public final class WrittenScalar extends TextNode {
+public final class WrittenScalar extends StringNode {
     private static final long serialVersionUID = 1L;
 
     private final transient JsonNode typed;

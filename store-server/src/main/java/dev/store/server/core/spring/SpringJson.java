@@ -1,23 +1,22 @@
 package dev.store.server.core.spring;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.store.api.Limits;
-import java.io.IOException;
+import dev.store.server.core.json.JsonMappers;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads JSON into the same properties that Spring Boot's YAML parser would produce. */
 public final class SpringJson {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
+    private static final JsonFactory JSON = JsonMappers.factory(JsonMappers.limits()
                     .maxStringLength(Limits.CONFIG_TREE_BYTES)
                     .maxNumberLength(Limits.CONFIG_TREE_BYTES)
-                    .maxNameLength(Limits.CONFIG_TREE_BYTES)
-                    .build())
+                    .maxNameLength(Limits.CONFIG_TREE_BYTES))
             .build();
 
     private final FlatProperties flat;
@@ -30,7 +29,7 @@ public final class SpringJson {
 
     /** Returns the properties as one document, or no document for {@code null}. */
     public static List<Map<String, Property>> read(String json, BiConsumer<String, Property> listener) {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             SpringJson reader = new SpringJson(parser, listener);
             JsonToken first = parser.nextToken();
             if (first != null && first != JsonToken.VALUE_NULL) {
@@ -38,12 +37,12 @@ public final class SpringJson {
                 reader.flatten(first == JsonToken.START_OBJECT ? "" : FlatProperties.NOT_A_MAP, 0);
             }
             return reader.flat.documents();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new UnreadableFileException("it is not valid JSON");
         }
     }
 
-    private void flatten(String name, int depth) throws IOException {
+    private void flatten(String name, int depth) {
         flat.step(depth);
         JsonToken token = parser.currentToken();
         if (!token.isStructStart()) {
@@ -64,12 +63,12 @@ public final class SpringJson {
         }
     }
 
-    private Object scalar(JsonToken token) throws IOException {
+    private Object scalar(JsonToken token) {
         return switch (token) {
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NUMBER_INT -> parser.getBigIntegerValue();
             case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             default -> "";
         };
     }

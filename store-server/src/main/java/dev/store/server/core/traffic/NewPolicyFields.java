@@ -1,6 +1,5 @@
 package dev.store.server.core.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.store.api.v1.TrafficPolicy;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the fields of a traffic policy that members below {@code FeatureLevel.PROXY_POLICIES} do not know. Such a member ignores the

@@ -1,12 +1,12 @@
 package dev.store.server.core.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads and validates a document that is not a traffic policy but has its syntax and its routes, such as a gateway. It

@@ -1,6 +1,5 @@
 package dev.store.server.core.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
@@ -17,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Reads traffic policies from the configuration entries that hold them. */
 public final class PolicyParser {

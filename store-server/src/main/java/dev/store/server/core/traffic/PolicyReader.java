@@ -1,6 +1,5 @@
 package dev.store.server.core.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -11,6 +10,7 @@ import dev.store.api.v1.GatewayIssuer;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficValueMatch;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.core.records.WrittenScalar;
 import dev.store.server.core.settings.Suggestion;
 import java.time.Duration;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses a traffic policy from a YAML or JSON tree. An unknown field is an error, because ignoring it would silently
@@ -147,7 +148,7 @@ final class PolicyReader {
 
     private static boolean isEmpty(JsonNode value) {
         if (value.isValueNode()) {
-            return value.isNull() || value.asText().isEmpty();
+            return value.isNull() || value.asString().isEmpty();
         }
         return value.isEmpty()
                 || (value.isArray()
@@ -216,8 +217,8 @@ final class PolicyReader {
             // Ambiguous: either a list item that lacks its dash, or an item that is called "name".
             problems.add(
                     path,
-                    "the key name is ambiguous here (expected: a list, each item with a dash: - name: " + name.asText()
-                            + ")");
+                    "the key name is ambiguous here (expected: a list, each item with a dash: - name: "
+                            + LenientJson.text(name) + ")");
             return;
         }
         for (Map.Entry<String, JsonNode> entry : value.properties()) {
@@ -231,7 +232,7 @@ final class PolicyReader {
                 }
             } else if (isMapping(place, rest)) {
                 message(place, rest, item);
-                if (rest.has("name") && !rest.path("name").asText().equals(entry.getKey())) {
+                if (rest.has("name") && !LenientJson.text(rest.path("name")).equals(entry.getKey())) {
                     ignoredNames.add(place);
                 }
             }
@@ -247,12 +248,12 @@ final class PolicyReader {
             return null;
         }
         return switch (field.descriptor().getJavaType()) {
-            case STRING -> field.isVerbatim() ? written.asText() : text(path, written);
+            case STRING -> field.isVerbatim() ? written.asString() : text(path, written);
             case BOOLEAN -> {
                 if (!value.isBoolean()) {
                     problems.add(path, describe(value) + " (expected: true or false)");
                 }
-                yield value.asBoolean();
+                yield LenientJson.toBoolean(value, false);
             }
             case ENUM -> choice(path, value, field.descriptor());
             case LONG ->
@@ -273,7 +274,7 @@ final class PolicyReader {
             problems.add(path, describe(value) + " (expected: a string)");
             return null;
         }
-        String text = (asWritten ? value : WrittenScalar.typed(value)).asText();
+        String text = (asWritten ? value : WrittenScalar.typed(value)).asString();
         if (text.length() > LONGEST || text.codePoints().anyMatch(PolicyReader::isUnprintable)) {
             problems.add(path, describe(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
@@ -297,7 +298,7 @@ final class PolicyReader {
     }
 
     private @Nullable Long time(String path, JsonNode value) {
-        Duration time = TimeText.parse(value.asText());
+        Duration time = TimeText.parse(value.asString());
         if (time == null) {
             String unit = value.isNumber() ? " has no unit" : "";
             problems.add(path, describe(value) + unit + " (expected: a duration such as 500ms, 2s or 1m)");
@@ -307,7 +308,7 @@ final class PolicyReader {
     }
 
     private @Nullable Long size(String path, JsonNode value) {
-        Long bytes = SizeText.parse(value.asText());
+        Long bytes = SizeText.parse(value.asString());
         if (bytes == null) {
             problems.add(path, describe(value) + " (expected: " + SizeText.EXPECTED + ")");
         }
@@ -315,7 +316,7 @@ final class PolicyReader {
     }
 
     private @Nullable Long number(String path, JsonNode value, long most, PolicyFields.Field field) {
-        String text = value.asText().strip();
+        String text = value.asString().strip();
         var share = SHARE.matcher(text);
         if (field.isShare() && share.matches()) {
             text = share.group(1);
@@ -329,7 +330,7 @@ final class PolicyReader {
 
     private @Nullable EnumValueDescriptor choice(String path, JsonNode value, FieldDescriptor descriptor) {
         String prefix = descriptor.getEnumType().getName();
-        String wanted = PolicyFields.plain(value.asText().replace(" ", ""));
+        String wanted = PolicyFields.plain(value.asString().replace(" ", ""));
         wanted = OTHER_NAMES.getOrDefault(wanted, wanted);
         Set<String> names = new java.util.LinkedHashSet<>();
         for (EnumValueDescriptor one : descriptor.getEnumType().getValues()) {
@@ -345,14 +346,14 @@ final class PolicyReader {
         }
         problems.add(
                 path,
-                describe(value) + " (expected: " + String.join(", ", names) + Suggestion.forName(value.asText(), names)
-                        + ")");
+                describe(value) + " (expected: " + String.join(", ", names)
+                        + Suggestion.forName(value.asString(), names) + ")");
         return null;
     }
 
     private static String describe(JsonNode value) {
         return value.isValueNode()
-                ? value.isNull() ? "nothing" : PrintableText.of(value.asText())
+                ? value.isNull() ? "nothing" : PrintableText.of(value.asString())
                 : value.isArray() ? "a list" : "a mapping";
     }
 

@@ -1,12 +1,11 @@
 package dev.store.server.service.audit;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Message;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
-import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The audit line of one call. docs/reference/audit-log.md describes its fields, whose names must stay compatible with
@@ -73,37 +72,37 @@ record AuditLine(
     /** The line, including its line break. */
     String text() {
         return JsonLine.of(time, event.word, json -> {
-            json.writeStringField("principal", principal());
-            json.writeStringField("address", caller.address());
-            json.writeStringField("interface", caller.via());
+            json.writeStringProperty("principal", principal());
+            json.writeStringProperty("address", caller.address());
+            json.writeStringProperty("interface", caller.via());
             writeMethod(json);
-            json.writeStringField("decision", decision);
+            json.writeStringProperty("decision", decision);
             if (request != null) {
-                json.writeFieldName("what");
+                json.writeName("what");
                 RequestNames.write(json, request);
                 if (event == Event.ACT && RequestNames.setsPassword(request)) {
-                    json.writeBooleanField("sets_password", true);
+                    json.writeBooleanProperty("sets_password", true);
                 }
             }
             if (revision != 0) {
-                json.writeNumberField("revision", revision);
+                json.writeNumberProperty("revision", revision);
             }
             if (!reason.isEmpty()) {
-                json.writeStringField("reason", truncate(reason));
+                json.writeStringProperty("reason", truncate(reason));
             }
         });
     }
 
     /** The method is what the client called: its HTTP route, unless the route is only the JSON form of an etcd method. */
-    private void writeMethod(JsonGenerator json) throws IOException {
+    private void writeMethod(JsonGenerator json) {
         String route = caller.route();
         boolean translated = !route.isEmpty() && !caller.via().equals(Caller.ETCD);
-        json.writeStringField("method", truncate(translated ? route : method));
+        json.writeStringProperty("method", truncate(translated ? route : method));
         if (!route.isEmpty()) {
-            json.writeStringField("route", truncate(route));
+            json.writeStringProperty("route", truncate(route));
         }
         if (translated && !method.equals(route)) {
-            json.writeStringField("rpc", truncate(method));
+            json.writeStringProperty("rpc", truncate(method));
         }
     }
 

@@ -95,8 +95,9 @@ final class AuditLog implements AutoCloseable {
             return;
         }
         long before = lost.get();
-        String loss =
-                before == 0 ? "" : JsonLine.of(Instant.now(), "lost", json -> json.writeNumberField("lines", before));
+        String loss = before == 0
+                ? ""
+                : JsonLine.of(Instant.now(), "lost", json -> json.writeNumberProperty("lines", before));
         try {
             file.append(loss + lines);
             lost.addAndGet(-before);

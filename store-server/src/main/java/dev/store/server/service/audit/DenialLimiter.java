@@ -102,14 +102,14 @@ final class DenialLimiter {
         Instant now = Instant.now();
         StringBuilder lines = new StringBuilder();
         suppressed.forEach((source, count) -> lines.append(JsonLine.of(now, "suppressed", json -> {
-            json.writeStringField("of", source.event.word());
-            json.writeStringField("principal", source.principal);
-            json.writeStringField("address", source.address);
-            json.writeStringField("interface", source.via);
-            json.writeNumberField("count", count);
+            json.writeStringProperty("of", source.event.word());
+            json.writeStringProperty("principal", source.principal);
+            json.writeStringProperty("address", source.address);
+            json.writeStringProperty("interface", source.via);
+            json.writeNumberProperty("count", count);
         })));
         if (suppressedOfOthers > 0) {
-            lines.append(JsonLine.of(now, "suppressed", json -> json.writeNumberField("count", suppressedOfOthers)));
+            lines.append(JsonLine.of(now, "suppressed", json -> json.writeNumberProperty("count", suppressedOfOthers)));
         }
         suppressed.clear();
         suppressedOfOthers = 0;

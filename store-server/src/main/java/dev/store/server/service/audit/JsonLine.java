@@ -1,41 +1,40 @@
 package dev.store.server.service.audit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import java.io.IOException;
+import dev.store.server.core.json.JsonMappers;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /**
  * Formats an audit log line as one JSON object that begins with {@code time} and {@code event}. Everything but ASCII is
  * escaped, so that no name can start a line or move a terminal's cursor.
  */
 final class JsonLine {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final JsonFactory JSON = JsonMappers.factory(JsonMappers.limits())
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build();
 
     private JsonLine() {}
 
     /** Writes the fields that follow {@code event}. */
     @FunctionalInterface
     interface Fields {
-        void write(JsonGenerator json) throws IOException;
+        void write(JsonGenerator json);
     }
 
     /** A line, including its line break. */
     static String of(Instant time, String event, Fields fields) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             json.writeStartObject();
-            json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-            json.writeStringField("event", event);
+            json.writeStringProperty("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+            json.writeStringProperty("event", event);
             fields.write(json);
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.append('\n').toString();
     }

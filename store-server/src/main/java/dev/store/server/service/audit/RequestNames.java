@@ -1,15 +1,14 @@
 package dev.store.server.service.audit;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes the non-sensitive fields of a request into an audit line: numbers, booleans, and names such as keys, users and
@@ -59,7 +58,7 @@ final class RequestNames {
     private RequestNames() {}
 
     /** Writes the allowed fields of a request as a JSON object. */
-    static void write(JsonGenerator json, Message request) throws IOException {
+    static void write(JsonGenerator json, Message request) {
         write(json, request, MAX_DEPTH);
     }
 
@@ -70,14 +69,14 @@ final class RequestNames {
                         && field.getName().endsWith("password"));
     }
 
-    private static void write(JsonGenerator json, Message message, int deep) throws IOException {
+    private static void write(JsonGenerator json, Message message, int deep) {
         json.writeStartObject();
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
             FieldDescriptor descriptor = field.getKey();
             if (!isWritten(descriptor, deep)) {
                 continue;
             }
-            json.writeFieldName(descriptor.getName());
+            json.writeName(descriptor.getName());
             if (descriptor.isRepeated()) {
                 json.writeStartArray();
                 for (Object item :
@@ -100,7 +99,7 @@ final class RequestNames {
         };
     }
 
-    private static void item(JsonGenerator json, Object item, int deep) throws IOException {
+    private static void item(JsonGenerator json, Object item, int deep) {
         if (item instanceof Message message) {
             write(json, message, deep - 1);
         } else if (item instanceof Number number) {

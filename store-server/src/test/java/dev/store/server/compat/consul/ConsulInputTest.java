@@ -2,12 +2,12 @@ package dev.store.server.compat.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.server.compat.consul.ConsulClient.Response;
 import dev.store.server.testing.OneNode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests invalid and unusual input to the Consul API, including input that Consul tolerates. */
 class ConsulInputTest extends OneNode {

@@ -3,7 +3,6 @@ package dev.store.server.compat.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.api.v1.Instance;
 import dev.store.server.compat.consul.catalog.CatalogCheck;
@@ -22,6 +21,7 @@ import dev.store.server.testing.Fuzz;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Fuzzes the parsers of the Consul API. Any input must be accepted, or rejected with a message that says why. */
 class ConsulParsersFuzzTest {

@@ -161,7 +161,7 @@ class ConsulTeamsTest {
             String session = ok(exact.put("session/create", "{\"LockDelay\":\"1ms\"}"))
                     .json()
                     .path("ID")
-                    .asText();
+                    .asString();
             isTrue(exact.put("kv/a/db", "1"));
             isTrue(exact.put("kv/a/db?flags=7&acquire=" + session, "2"));
             Response held = ok(exact.get("kv/a/db"));
@@ -233,7 +233,7 @@ class ConsulTeamsTest {
     void atTheQuotaASessionIsDestroyedWithItsLockDelayAndAFailedOneLeavesNoLease() {
         ConsulClient root = as("root", 0);
         String session =
-                ok(root.put("session/create?ns=full", "")).json().path("ID").asText();
+                ok(root.put("session/create?ns=full", "")).json().path("ID").asString();
         isTrue(root.put("kv/lock?ns=full&acquire=" + session, ""));
         limit(Quota.newBuilder().setLeases(3));
         assertThat(root.put("session/create?ns=full", "").status()).isEqualTo(429);
@@ -245,7 +245,7 @@ class ConsulTeamsTest {
         isTrue(root.put("session/destroy/" + session + "?ns=full", ""));
         limit(Quota.newBuilder());
         String next =
-                ok(root.put("session/create?ns=full", "")).json().path("ID").asText();
+                ok(root.put("session/create?ns=full", "")).json().path("ID").asString();
         assertThat(root.put("kv/lock?ns=full&acquire=" + next, "").body()).isEqualTo("false");
     }
 
@@ -299,7 +299,7 @@ class ConsulTeamsTest {
         return ok(by.put("session/create", "{\"TTL\":\"120s\"}"))
                 .json()
                 .path("ID")
-                .asText();
+                .asString();
     }
 
     private static Response ok(Response response) {

@@ -2,8 +2,6 @@ package dev.store.server.compat.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.server.testing.SharesNode;
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -22,6 +20,8 @@ import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests that the client port serves HTTP/1 as well as gRPC, as etcd's does. */
 @Timeout(60)
@@ -60,7 +60,7 @@ class ClientPortHttpTest extends OneEtcdNode {
 
         JsonNode urls = JSON.readTree(list).at("/members/0/clientURLs");
 
-        assertThat(get(urls.get(0).asText() + "/version").statusCode()).isEqualTo(200);
+        assertThat(get(urls.get(0).asString() + "/version").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -2,8 +2,6 @@ package dev.store.server.compat.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.server.testing.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests etcd's JSON gateway on the HTTP port of a node. */
 @Timeout(120)
@@ -85,8 +85,8 @@ class EtcdJsonTest {
         assertThat(response.get("kvs").toString())
                 .isEqualTo("[{\"key\":\"Zm9v\",\"create_revision\":\"2\",\"mod_revision\":\"2\",\"version\":\"1\","
                         + "\"value\":\"YmFy\"}]");
-        assertThat(response.get("count").asText()).isEqualTo("1");
-        assertThat(response.get("header").get("revision").asText()).isEqualTo("2");
+        assertThat(response.get("count").asString()).isEqualTo("1");
+        assertThat(response.get("header").get("revision").asString()).isEqualTo("2");
         assertThat(etcd().kv().range(EtcdStubs.rangeOf("foo").build()).getCount())
                 .isEqualTo(1);
     }
@@ -122,8 +122,8 @@ class EtcdJsonTest {
             JsonNode second =
                     JSON.readTree(lines.readLine()).get("result").get("events").get(0);
 
-            assertThat(first.get("kv").get("value").asText()).isEqualTo("MQ==");
-            assertThat(second.get("prev_kv").get("value").asText()).isEqualTo("MQ==");
+            assertThat(first.get("kv").get("value").asString()).isEqualTo("MQ==");
+            assertThat(second.get("prev_kv").get("value").asString()).isEqualTo("MQ==");
             assertThat(cluster.node(0).server().replica().watchHub().size()).isPositive();
         }
         awaitTrue(() -> cluster.node(0).server().replica().watchHub().size() == 0);

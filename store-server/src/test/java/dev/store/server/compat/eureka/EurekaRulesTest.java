@@ -2,9 +2,6 @@ package dev.store.server.compat.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
@@ -31,6 +28,9 @@ import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests Eureka's rules for identity, status and stored fields, and what other interfaces see of them. */
 class EurekaRulesTest extends OneNode {
@@ -54,11 +54,11 @@ class EurekaRulesTest extends OneNode {
         register("'hostName':'new'");
 
         assertThat(stored()).extracting(state -> state.getInstance().getNode()).containsExactly("new");
-        assertThat(shown("i").path("status").asText()).isEqualTo("OUT_OF_SERVICE");
-        assertThat(delta()).extracting(one -> one.path("actionType").asText()).containsExactly("ADDED");
+        assertThat(shown("i").path("status").asString()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(delta()).extracting(one -> one.path("actionType").asString()).containsExactly("ADDED");
         assertThat(status("DELETE", "/i")).isEqualTo(200);
         assertThat(stored()).isEmpty();
-        assertThat(delta()).extracting(one -> one.path("actionType").asText()).containsExactly("DELETED");
+        assertThat(delta()).extracting(one -> one.path("actionType").asString()).containsExactly("DELETED");
     }
 
     @Test
@@ -67,7 +67,7 @@ class EurekaRulesTest extends OneNode {
             register("'instanceId':'" + id + "'");
             String path = URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
 
-            assertThat(shown(path).path("instanceId").asText()).isEqualTo(id);
+            assertThat(shown(path).path("instanceId").asString()).isEqualTo(id);
             assertThat(status("PUT", "/" + path)).as(id).isEqualTo(200);
             assertThat(status("DELETE", "/" + path)).as(id).isEqualTo(200);
         }
@@ -84,13 +84,13 @@ class EurekaRulesTest extends OneNode {
     @Test
     void anOverrideDoesNotHideThatAnInstanceIsDown() throws Exception {
         register("'overriddenStatus':'OUT_OF_SERVICE'");
-        assertThat(shown("i").path("status").asText()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(shown("i").path("status").asString()).isEqualTo("OUT_OF_SERVICE");
         assertThat(status("PUT", "/i/status?value=UP")).isEqualTo(200);
         assertThat(status("PUT", "/i/status?value=UPP")).isEqualTo(400);
 
         register("'status':'DOWN'");
 
-        assertThat(shown("i").path("status").asText()).isEqualTo("DOWN");
+        assertThat(shown("i").path("status").asString()).isEqualTo("DOWN");
         assertThat(stored().get(0).getStatus()).isEqualTo(HealthStatus.HEALTH_STATUS_CRITICAL);
     }
 
@@ -99,8 +99,8 @@ class EurekaRulesTest extends OneNode {
         register("'status':'UP','lastDirtyTimestamp':200");
         register("'status':'STARTING','lastDirtyTimestamp':100,'hostName':'old'");
 
-        assertThat(shown("i").path("status").asText()).isEqualTo("UP");
-        assertThat(shown("i").path("hostName").asText()).isEqualTo("h");
+        assertThat(shown("i").path("status").asString()).isEqualTo("UP");
+        assertThat(shown("i").path("hostName").asString()).isEqualTo("h");
     }
 
     @Test
@@ -113,10 +113,10 @@ class EurekaRulesTest extends OneNode {
         register("'status':'STARTING'");
         register("'status':'UP'");
 
-        assertThat(shown("i").path("status").asText()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(shown("i").path("status").asString()).isEqualTo("OUT_OF_SERVICE");
         assertThat(stored().get(0).getInstance().getWeight()).isEqualTo(7);
         node().discovery().updateInstance(change.setDraining(false).build());
-        assertThat(shown("i").path("status").asText()).isEqualTo("UP");
+        assertThat(shown("i").path("status").asString()).isEqualTo("UP");
     }
 
     @Test
@@ -139,10 +139,10 @@ class EurekaRulesTest extends OneNode {
                 'metadata':{'zone':'a','version':1.10,'eureka.status':'mine','two_words here':'a\\nb'}""");
 
         JsonNode shown = shown("i");
-        assertThat(shown.path("asgName").asText()).isEqualTo("group");
+        assertThat(shown.path("asgName").asString()).isEqualTo("group");
         assertThat(shown.path("port").path("$").asInt()).isEqualTo(8080);
-        assertThat(shown.at("/dataCenterInfo/metadata/instance-id").asText()).isEqualTo("i-1");
-        assertThat(shown.at("/metadata/eureka.status").asText()).isEqualTo("mine");
+        assertThat(shown.at("/dataCenterInfo/metadata/instance-id").asString()).isEqualTo("i-1");
+        assertThat(shown.at("/metadata/eureka.status").asString()).isEqualTo("mine");
         assertThat(send("GET", "apps/" + app, "", "xml").join().body())
                 .contains("<overriddenstatus>UNKNOWN<", "<two__words_.0020here>a\nb<");
         Instance instance = stored().get(0).getInstance();
@@ -170,13 +170,13 @@ class EurekaRulesTest extends OneNode {
 
         JsonNode listed = read("apps/" + app).path("application").path("instance");
         assertThat(listed).hasSize(1);
-        assertThat(listed.at("/0/hostName").asText()).isEqualTo("new");
-        assertThat(listed.at("/0/status").asText()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(listed.at("/0/hostName").asString()).isEqualTo("new");
+        assertThat(listed.at("/0/status").asString()).isEqualTo("OUT_OF_SERVICE");
         assertThat(listed.at("/0/port/$").asInt()).isEqualTo(80);
-        assertThat(listed.at("/0/dataCenterInfo/name").asText()).isEqualTo("MyOwn");
+        assertThat(listed.at("/0/dataCenterInfo/name").asString()).isEqualTo("MyOwn");
         assertThat(status("PUT", "/i?lastDirtyTimestamp=5")).isEqualTo(200);
         assertThat(status("DELETE", "/i/status")).isEqualTo(200);
-        assertThat(shown("i").path("status").asText()).isEqualTo("UP");
+        assertThat(shown("i").path("status").asString()).isEqualTo("UP");
         assertThat(status("DELETE", "/i")).isEqualTo(200);
         assertThat(stored()).isEmpty();
     }
@@ -235,7 +235,7 @@ class EurekaRulesTest extends OneNode {
     private List<JsonNode> delta() throws Exception {
         return StreamSupport.stream(
                         read("apps/delta").at("/applications/application").spliterator(), false)
-                .filter(application -> application.path("name").asText().equals(app))
+                .filter(application -> application.path("name").asString().equals(app))
                 .flatMap(application ->
                         StreamSupport.stream(application.path("instance").spliterator(), false))
                 .toList();

@@ -2,8 +2,6 @@ package dev.store.server.compat.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
@@ -24,6 +22,9 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests applications through Eureka's REST API. */
 class EurekaTest extends OneNode {
@@ -62,7 +63,7 @@ class EurekaTest extends OneNode {
         HttpResponse<String> response = send("GET", path, "", "application/json");
         try {
             return response.statusCode() == 200 ? JSON.readTree(response.body()) : JSON.nullNode();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new AssertionError(response.body(), e);
         }
     }
@@ -106,7 +107,7 @@ class EurekaTest extends OneNode {
                 .isEqualTo(5);
         assertThat(get("vips/vip-" + app).path("applications").path("application"))
                 .hasSize(1);
-        assertThat(get("instances/host:1").path("instance").path("hostName").asText())
+        assertThat(get("instances/host:1").path("instance").path("hostName").asString())
                 .isEqualTo("host");
         assertThat(status("DELETE", "apps/" + app + "/host:1")).isEqualTo(200);
         assertThat(status("DELETE", "apps/" + app + "/host:1")).isEqualTo(404);
@@ -125,7 +126,7 @@ class EurekaTest extends OneNode {
         assertThat(get("apps/" + app + "/host:1")
                         .path("instance")
                         .path("status")
-                        .asText())
+                        .asString())
                 .isEqualTo("OUT_OF_SERVICE");
         assertThat(status("DELETE", "apps/" + app + "/host:1/status")).isEqualTo(200);
         assertThat(known().getInstance().getDraining()).isFalse();
@@ -153,11 +154,11 @@ class EurekaTest extends OneNode {
                 () -> get("apps/delta").toString().contains("\"" + app + "\""));
         JsonNode all = get("apps/").path("applications");
         assertThat(all.toString()).contains("\"n:i\"", "{\"$\":81,\"@enabled\":\"true\"}");
-        assertThat(all.path("apps__hashcode").asText())
+        assertThat(all.path("apps__hashcode").asString())
                 .isEqualTo(get("apps/delta")
                         .path("applications")
                         .path("apps__hashcode")
-                        .asText())
+                        .asString())
                 .contains("UP_");
         assertThat(send("GET", "v2/apps", "", "application/xml").body())
                 .startsWith("<applications><versions__delta>")

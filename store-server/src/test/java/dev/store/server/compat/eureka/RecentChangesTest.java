@@ -2,7 +2,6 @@ package dev.store.server.compat.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServicePolicy;
@@ -19,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests Eureka's list of recent changes ({@code apps/delta}) on an in-memory registry. Background tasks never run in
@@ -32,13 +32,13 @@ class RecentChangesTest {
     @Test
     void theFirstDeltaHasEveryInstanceAndChangesExpireAfterThreeMinutes() {
         put("shop", "10.0.0.1");
-        assertThat(delta().findValuesAsText("ipAddr")).containsExactly("10.0.0.1");
+        assertThat(delta().findValuesAsString("ipAddr")).containsExactly("10.0.0.1");
         long version = changes.deltaVersion();
 
         nanos.addAndGet(Duration.ofSeconds(181).toNanos());
 
-        assertThat(delta().findValuesAsText("ipAddr")).isEmpty();
-        assertThat(delta().findValuesAsText("apps__hashcode")).containsExactly("UP_1_");
+        assertThat(delta().findValuesAsString("ipAddr")).isEmpty();
+        assertThat(delta().findValuesAsString("apps__hashcode")).containsExactly("UP_1_");
         assertThat(changes.deltaVersion()).isGreaterThan(version);
     }
 
@@ -50,7 +50,7 @@ class RecentChangesTest {
         services.clear();
         changes.replaced();
 
-        assertThat(delta().findValuesAsText("actionType")).containsExactly("DELETED");
+        assertThat(delta().findValuesAsString("actionType")).containsExactly("DELETED");
     }
 
     private JsonNode delta() {

@@ -1,7 +1,5 @@
 package dev.store.server.compat.spring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
@@ -16,6 +14,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A test client that publishes entries, and requests them as Spring's clients do. */
 final class SpringClient {
@@ -33,7 +34,7 @@ final class SpringClient {
         JsonNode json() {
             try {
                 return JSON.readTree(body);
-            } catch (IOException e) {
+            } catch (JacksonException e) {
                 throw new AssertionError(body, e);
             }
         }
@@ -42,8 +43,8 @@ final class SpringClient {
         String sources() {
             StringBuilder names = new StringBuilder();
             json().path("propertySources")
-                    .forEach(
-                            source -> names.append(source.path("name").asText()).append(' '));
+                    .forEach(source ->
+                            names.append(source.path("name").asString()).append(' '));
             return names.toString().strip();
         }
     }

@@ -31,10 +31,10 @@ class SpringConfigTest extends OneNode {
         assertThat(response.sources())
                 .isEqualTo("store:spring/order-b store:spring/application-b.yml store:spring/order-a.json"
                         + " store:spring/order.properties store:spring/order.yml store:spring/application.yml");
-        assertThat(response.json().path("name").asText()).isEqualTo("order");
+        assertThat(response.json().path("name").asString()).isEqualTo("order");
         assertThat(response.json().path("profiles").toString()).isEqualTo("[\"a\",\"b\"]");
         assertThat(response.json().path("version").asLong()).isPositive();
-        assertThat(response.json().path("state").textValue()).isEmpty();
+        assertThat(response.json().path("state").stringValue()).isEmpty();
         assertThat(spring.get("order/a/spring").sources()).startsWith("store:spring/order-a.json");
     }
 

@@ -3,8 +3,6 @@ package dev.store.server.compat.xds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
@@ -45,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests mutual TLS and authorization between grpc-java applications, as a traffic policy requires it. */
 @ResourceLock("xDS name resolver")

@@ -3,7 +3,6 @@ package dev.store.server.console.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.GetRequest;
 import dev.store.server.testing.JsonApiClient;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the calls, streams, errors and OpenAPI document of the JSON API on a real node. */
 @Timeout(120)
@@ -84,7 +84,7 @@ class JsonApiTest extends OneNode {
         JsonNode lease = api.post("lease/grant", "{'ttl_ms': 600000}").json().required("lease_id");
 
         try (Response stream = api.post("lease/keep-alive", "{'lease_ids': [" + lease + "]}")) {
-            assertThat(stream.nextWith("").data().at("/results/0/ttl_ms").asText())
+            assertThat(stream.nextWith("").data().at("/results/0/ttl_ms").asString())
                     .isEqualTo("600000");
             assertThat(stream.body().lines()).containsOnly("");
         }
@@ -128,14 +128,13 @@ class JsonApiTest extends OneNode {
 
         assertThat(ApiMethods.onClassPath().all())
                 .hasSizeGreaterThan(50)
-                .allSatisfy(method -> assertThat(document.get("paths").fieldNames())
-                        .toIterable()
+                .allSatisfy(method -> assertThat(document.get("paths").propertyNames())
                         .anyMatch(path -> path.endsWith("/" + method.path())));
-        assertThat(document.findValuesAsText("$ref"))
+        assertThat(document.findValuesAsString("$ref"))
                 .isNotEmpty()
                 .noneMatch(reference -> document.at(reference.substring(1)).isMissingNode());
         assertThat(document.at("/components/schemas/GetRequest/properties/namespace/description")
-                        .asText())
+                        .asString())
                 .contains("default");
     }
 
@@ -144,7 +143,7 @@ class JsonApiTest extends OneNode {
         return api.post("kv/put", putRequest(value))
                 .json()
                 .at("/header/revision")
-                .asText();
+                .asString();
     }
 
     private String putRequest(String value) {

@@ -2,8 +2,6 @@ package dev.store.server.core.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
@@ -20,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the targets that Prometheus' {@code http_sd} receives. Each test has its own namespace. */
 class ScrapeTargetsTest extends OneNode {
@@ -38,7 +38,7 @@ class ScrapeTargetsTest extends OneNode {
     private List<String> targets(String parameters) throws Exception {
         List<String> targets = new ArrayList<>();
         for (JsonNode group : new ObjectMapper().readTree(get(parameters).body())) {
-            targets.add(group.at("/targets/0").asText());
+            targets.add(group.at("/targets/0").asString());
         }
         return targets;
     }
@@ -92,15 +92,15 @@ class ScrapeTargetsTest extends OneNode {
 
         JsonNode group = new ObjectMapper().readTree(get("").body()).get(0);
 
-        assertThat(group.at("/targets/0").asText()).isEqualTo("[fd00::1]:9000");
+        assertThat(group.at("/targets/0").asString()).isEqualTo("[fd00::1]:9000");
         JsonNode labels = group.get("labels");
-        assertThat(labels.get("__metrics_path__").asText()).isEqualTo("/actuator/prometheus");
+        assertThat(labels.get("__metrics_path__").asString()).isEqualTo("/actuator/prometheus");
         assertThat(labels.has("__scheme__")).isFalse();
-        assertThat(labels.get("__meta_store_service").asText()).isEqualTo("web");
-        assertThat(labels.get("__meta_store_status").asText()).isEqualTo("passing");
-        assertThat(labels.get("__meta_store_version").asText()).isEqualTo("2");
-        assertThat(labels.get("__meta_store_tags").asText()).isEqualTo(",blue,");
-        assertThat(labels.get("__meta_store_metadata_team_name").asText()).isEqualTo("shop \"1\"");
+        assertThat(labels.get("__meta_store_service").asString()).isEqualTo("web");
+        assertThat(labels.get("__meta_store_status").asString()).isEqualTo("passing");
+        assertThat(labels.get("__meta_store_version").asString()).isEqualTo("2");
+        assertThat(labels.get("__meta_store_tags").asString()).isEqualTo(",blue,");
+        assertThat(labels.get("__meta_store_metadata_team_name").asString()).isEqualTo("shop \"1\"");
     }
 
     @Test

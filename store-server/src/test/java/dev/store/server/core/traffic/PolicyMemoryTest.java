@@ -2,7 +2,6 @@ package dev.store.server.core.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.keyspace.KeyRecord;
@@ -11,14 +10,13 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.testing.HeapUse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests that the memory estimate of traffic policies is close to their real heap usage. */
 @Tag("full")
@@ -27,13 +25,8 @@ class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final PolicyView view = new PolicyView(new PolicyParser((group, name, type, content) -> {
-        try {
-            return JSON.readTree(content.toByteArray());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }));
+    private final PolicyView view =
+            new PolicyView(new PolicyParser((group, name, type, content) -> JSON.readTree(content.toByteArray())));
 
     private static KeyRecord row(ByteString value) {
         return new KeyRecord(value, 1, 1, 1, 0, 1, 1, "", 0);

@@ -2,8 +2,6 @@ package dev.store.server.service.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ChangeUserRequest;
 import dev.store.api.v1.Put;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the format, rotation and loss reporting of the audit log. */
 class AuditLogTest {
@@ -37,11 +37,11 @@ class AuditLogTest {
 
         JsonNode line = parsed(AuditLine.done(AuditLine.Event.CHANGE, ALICE, "store.v1.KV/Put", put, 17));
 
-        assertThat(line.get("event").asText()).isEqualTo("change");
-        assertThat(line.get("principal").asText()).isEqualTo("alice");
-        assertThat(line.get("address").asText()).isEqualTo("10.0.0.1");
-        assertThat(line.get("interface").asText()).isEqualTo("store.v1");
-        assertThat(line.get("decision").asText()).isEqualTo("allowed");
+        assertThat(line.get("event").asString()).isEqualTo("change");
+        assertThat(line.get("principal").asString()).isEqualTo("alice");
+        assertThat(line.get("address").asString()).isEqualTo("10.0.0.1");
+        assertThat(line.get("interface").asString()).isEqualTo("store.v1");
+        assertThat(line.get("decision").asString()).isEqualTo("allowed");
         assertThat(line.get("revision").asLong()).isEqualTo(17);
         assertThat(line.get("what").toString()).isEqualTo("{\"put\":{\"key\":\"app/a\"}}");
     }
@@ -99,7 +99,7 @@ class AuditLogTest {
         assertThat(line.text().chars().filter(c -> c < ' ' || c > '~'))
                 .as("one line of printable ASCII")
                 .containsExactly((int) '\n');
-        assertThat(parsed(line).at("/what/put/key").asText()).isEqualTo(key);
+        assertThat(parsed(line).at("/what/put/key").asString()).isEqualTo(key);
     }
 
     @Test

@@ -2,8 +2,6 @@ package dev.store.server.service.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.store.raft.Caller;
 import java.io.IOException;
 import java.util.List;
@@ -11,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the rate limits on denials in the audit log. */
 class DenialLimiterTest {

@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.linecorp.armeria.common.HttpData;
@@ -35,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /v1/agent/} that show the services and checks of the caller's host. */
 public final class AgentRoutes {
@@ -158,7 +158,7 @@ public final class AgentRoutes {
         return read(request).handle((found, failure) -> {
             if (failure == null) {
                 ObjectNode json = health(request, found.state);
-                return withStatus(request, json, json.path("AggregatedStatus").asText());
+                return withStatus(request, json, json.path("AggregatedStatus").asString());
             }
             ConsulException error = ConsulException.of(failure);
             if (error.status() != 404) {

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
@@ -33,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The routes below {@code /v1/agent/} that change services, checks and maintenance mode. Every member acts as the

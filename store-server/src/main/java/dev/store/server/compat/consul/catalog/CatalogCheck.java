@@ -1,11 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.ReportedCheck;
@@ -15,12 +9,19 @@ import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.GoDuration;
+import dev.store.server.core.json.LenientJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A health check in a request to Consul's {@code catalog/register}. Its status and output stay unchanged until the next
@@ -124,7 +125,7 @@ public record CatalogCheck(String id, String serviceId, JsonNode json) {
             case "TLSSkipVerify", "TCPUseTLS", "GRPCUseTLS" -> BooleanNode.valueOf(ConsulJson.flag(definition, name));
             case "OutputMaxSize" -> IntNode.valueOf(Math.max(0, ConsulJson.number(definition, name)));
             case "Header" -> headers(ConsulJson.objectField(definition, name));
-            default -> TextNode.valueOf(ConsulJson.text(definition, name));
+            default -> StringNode.valueOf(ConsulJson.text(definition, name));
         };
     }
 
@@ -132,7 +133,7 @@ public record CatalogCheck(String id, String serviceId, JsonNode json) {
         ObjectNode headers = ConsulJson.object();
         given.properties().stream().map(Map.Entry::getKey).sorted().forEach(name -> {
             ArrayNode values = headers.putArray(name);
-            ConsulJson.list(given, name).forEach(value -> values.add(value.asText()));
+            ConsulJson.list(given, name).forEach(value -> values.add(LenientJson.text(value)));
         });
         return headers;
     }

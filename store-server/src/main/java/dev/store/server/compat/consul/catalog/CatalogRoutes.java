@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceState;
@@ -30,6 +28,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The routes below {@code /v1/catalog/} and {@code /v1/health/}. They show all instances, whichever interface
@@ -244,7 +244,7 @@ public final class CatalogRoutes {
         return LazyLists.sorted(
                 groups,
                 wanted,
-                check -> CatalogOrder.of(request, check.path("Node").asText(), ConsulCheckJson.id(check)));
+                check -> CatalogOrder.of(request, check.path("Node").asString(), ConsulCheckJson.id(check)));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
@@ -292,7 +292,9 @@ public final class CatalogRoutes {
                                 nodes(request, found, node -> node.matchesNodeMeta(request.params())),
                                 onWantedNodes(request, found),
                                 check -> (status.equals("any")
-                                                || check.path("Status").asText().equals(status))
+                                                || check.path("Status")
+                                                        .asString()
+                                                        .equals(status))
                                         && filter.test(check))));
     }
 }

@@ -1,8 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.Instance;
 import dev.store.server.compat.consul.model.CatalogNode;
@@ -29,6 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Handles {@code catalog/register} and {@code catalog/deregister}, with which a caller registers other nodes and their
@@ -186,7 +186,7 @@ final class CatalogWrites {
         return (node.record() != null || hasAgent())
                 && node.checks().stream()
                         .anyMatch(check -> ConsulCheckJson.id(check).equals(Nodes.CHECK)
-                                && !check.path("Status").asText().equals("critical"));
+                                && !check.path("Status").asString().equals("critical"));
     }
 
     private void addStrings(ObjectNode details, String stored, String field) {

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.store.api.v1.CheckState;
@@ -11,6 +10,7 @@ import dev.store.server.compat.consul.model.StoredFields;
 import dev.store.server.core.records.Instances;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Caches the latest output text that each health check reported to this member. While a check's status stays the same,

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.ImmutableIntArray;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** Builds the response of {@code catalog/services}. Only the tags of one service are in memory at a time. */
 final class ServiceTags {

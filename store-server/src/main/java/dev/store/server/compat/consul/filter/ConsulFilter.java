@@ -1,15 +1,16 @@
 package dev.store.server.compat.consul.filter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.re2j.Pattern;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.core.json.LenientJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A {@code ?filter=} expression, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}, as a predicate on
@@ -66,16 +67,16 @@ public final class ConsulFilter implements Predicate<JsonNode> {
 
         Predicate<JsonNode> equalTo(String value, boolean negated) {
             Predicate<JsonNode> equal = switch (kind()) {
-                case STRING -> found -> found.asText("").equals(value);
+                case STRING -> found -> found.asString("").equals(value);
                 case INT -> {
                     long number = number(value);
-                    yield found -> found.asLong() == number;
+                    yield found -> LenientJson.toLong(found) == number;
                 }
                 case BOOL -> {
                     if (!TRUE.contains(value) && !FALSE.contains(value)) {
                         throw wrongValue(value);
                     }
-                    yield found -> found.asBoolean() == TRUE.contains(value);
+                    yield found -> LenientJson.toBoolean(found, false) == TRUE.contains(value);
                 }
                 case STRUCT, MAP, LIST -> throw wrongOperator("==");
             };
@@ -93,13 +94,14 @@ public final class ConsulFilter implements Predicate<JsonNode> {
         /** Whether a list has an element, a map has a key, or a string has a substring. */
         Predicate<JsonNode> contains(String value, boolean negated) {
             Predicate<JsonNode> has = switch (kind()) {
-                case STRING -> found -> found.asText("").contains(value);
+                case STRING -> found -> found.asString("").contains(value);
                 case MAP -> found -> found.has(value);
                 case LIST -> {
                     if (!FilterType.STRING.equals(types.get(path.size()).element())) {
                         throw wrongOperator("in");
                     }
-                    yield found -> any(found, element -> element.asText().equals(value));
+                    yield found ->
+                            any(found, element -> LenientJson.text(element).equals(value));
                 }
                 case INT, BOOL, STRUCT -> throw wrongOperator("in");
             };
@@ -110,12 +112,12 @@ public final class ConsulFilter implements Predicate<JsonNode> {
             if (kind() != FilterType.Kind.STRING) {
                 throw wrongOperator("matches");
             }
-            return match(found -> pattern.matcher(found.asText("")).find(), false, negated);
+            return match(found -> pattern.matcher(found.asString("")).find(), false, negated);
         }
 
         Predicate<JsonNode> isEmpty(boolean negated) {
             return switch (kind()) {
-                case STRING -> match(found -> found.asText("").isEmpty(), true, negated);
+                case STRING -> match(found -> found.asString("").isEmpty(), true, negated);
                 case MAP, LIST -> match(JsonNode::isEmpty, true, negated);
                 case INT, BOOL, STRUCT -> throw wrongOperator("is empty");
             };

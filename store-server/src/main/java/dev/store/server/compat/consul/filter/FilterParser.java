@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.filter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.text.RegexText;
 import dev.store.server.compat.consul.filter.ConsulFilter.Selector;
 import dev.store.server.compat.consul.protocol.ConsulException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses Consul's filter expressions. The operators are {@code ==}, {@code !=}, {@code in}, {@code contains},

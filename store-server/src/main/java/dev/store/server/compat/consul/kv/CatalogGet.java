@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.compat.consul.model.CatalogNode;
 import dev.store.server.compat.consul.model.ConsulCheckJson;
 import dev.store.server.compat.consul.model.ConsulInstanceJson;
@@ -14,6 +12,8 @@ import dev.store.server.core.records.ServiceDirectory;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A transaction operation that reads a node, a service or a check.

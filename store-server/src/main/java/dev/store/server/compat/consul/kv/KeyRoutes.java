@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.kv;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
@@ -23,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ArrayNode;
 
 /** The routes {@code /v1/kv/} and {@code /v1/txn}, which read and write the keys of a namespace. */
 public final class KeyRoutes {

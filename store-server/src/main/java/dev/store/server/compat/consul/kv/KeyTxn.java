@@ -1,8 +1,5 @@
 package dev.store.server.compat.consul.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.raft.LeaderContact;
@@ -13,6 +10,7 @@ import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
 import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.core.json.LenientJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,6 +19,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One request to {@code /v1/txn}, whose operations take effect atomically. */
 final class KeyTxn {
@@ -68,7 +69,7 @@ final class KeyTxn {
                             .forEach((position, entries) -> results.put(
                                     position,
                                     entries.stream()
-                                            .map(entry -> ConsulJson.object().<ObjectNode>set("KV", entry))
+                                            .map(entry -> ConsulJson.object().set("KV", entry))
                                             .toList()));
                     return response(errors);
                 });
@@ -188,7 +189,8 @@ final class KeyTxn {
         }
         long weight = results.values().stream()
                 .flatMap(List::stream)
-                .mapToLong(result -> result.path("KV").path("Value").asText().length())
+                .mapToLong(result ->
+                        LenientJson.text(result.path("KV").path("Value")).length())
                 .sum();
         return ConsulResponse.json(weight, () -> json).status(failures.isEmpty() ? 200 : 409);
     }

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.kv;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.server.compat.consul.model.KeyOp;
@@ -19,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Evaluates KV operations in order, each on the state that the earlier ones leave. It writes nothing. */
 final class KvTxnEvaluator {

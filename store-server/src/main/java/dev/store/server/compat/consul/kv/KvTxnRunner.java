@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.kv;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs KV operations atomically, with optimistic concurrency. It reads the state that they depend on, evaluates them,

@@ -1,13 +1,10 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ServiceDirectory;
 import java.util.ArrayList;
@@ -17,6 +14,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node as Consul shows it. Store keeps a separate record for a node only if the node was registered in the catalog,
@@ -69,7 +70,7 @@ public record CatalogNode(
     public String id() {
         return details.isMissingNode() && agent
                 ? Nodes.id(name)
-                : details.path("ID").asText("");
+                : details.path("ID").asString("");
     }
 
     /** An object of strings, or null. */
@@ -95,8 +96,7 @@ public record CatalogNode(
             return NullNode.getInstance();
         }
         ObjectNode strings = ConsulJson.object();
-        object.properties()
-                .forEach(field -> strings.put(field.getKey(), field.getValue().asText()));
+        object.properties().forEach(field -> strings.put(field.getKey(), LenientJson.text(field.getValue())));
         return strings;
     }
 
@@ -109,7 +109,7 @@ public record CatalogNode(
         }
         return wanted.entrySet().stream()
                 .allMatch(entry ->
-                        entry.getValue().equals(meta().path(entry.getKey()).textValue()));
+                        entry.getValue().equals(meta().path(entry.getKey()).stringValue(null)));
     }
 
     /** The fields that a node and a row of {@code catalog/service} have in common. */

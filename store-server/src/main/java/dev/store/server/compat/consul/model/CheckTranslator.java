@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.AliasCheck;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Translates Consul's health check definitions into those of Store's service registry. The application reports the
@@ -221,10 +221,10 @@ public final class CheckTranslator {
         for (String name :
                 headers.properties().stream().map(Map.Entry::getKey).sorted().toList()) {
             for (JsonNode value : ConsulJson.list(headers, name)) {
-                if (!value.isTextual()) {
+                if (!value.isString()) {
                     throw ConsulJson.typeError("Header", value, "string");
                 }
-                http.addHeaders(HttpHeader.newBuilder().setName(name).setValue(value.textValue()));
+                http.addHeaders(HttpHeader.newBuilder().setName(name).setValue(value.stringValue()));
             }
         }
         if (!url.userInfo().isEmpty()

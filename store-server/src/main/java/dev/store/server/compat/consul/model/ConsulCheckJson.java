@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.Limits;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
@@ -16,6 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Renders the checks of an instance or of a node record in Consul's JSON format. */
 public final class ConsulCheckJson {
@@ -23,7 +23,7 @@ public final class ConsulCheckJson {
 
     /** Consul's order: by node, then by id, without regard to letter case. */
     public static final Comparator<JsonNode> ORDER = Comparator.comparing(
-                    (JsonNode check) -> check.path("Node").asText(), String.CASE_INSENSITIVE_ORDER)
+                    (JsonNode check) -> check.path("Node").asString(), String.CASE_INSENSITIVE_ORDER)
             .thenComparing(ConsulCheckJson::id, String.CASE_INSENSITIVE_ORDER);
 
     private static final Pattern SIZE = Pattern.compile("[0-9]{1,9}");
@@ -44,7 +44,7 @@ public final class ConsulCheckJson {
     }
 
     public static String id(JsonNode check) {
-        return check.path("CheckID").asText();
+        return check.path("CheckID").asString();
     }
 
     /** The id of the check that stands for the maintenance mode of an instance or node. */

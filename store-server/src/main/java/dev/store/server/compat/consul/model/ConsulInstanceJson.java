@@ -1,17 +1,18 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.core.records.Instances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Renders an instance in the JSON formats in which Consul shows a service. */
 public final class ConsulInstanceJson {
@@ -38,7 +39,7 @@ public final class ConsulInstanceJson {
         List<String> given = new ArrayList<>();
         StoredFields.object(instance.getAdapterFieldsMap(), StoredFields.TAGS)
                 .path("Tags")
-                .forEach(tag -> given.add(tag.asText()));
+                .forEach(tag -> given.add(LenientJson.text(tag)));
         return !given.isEmpty()
                         && ServiceDefinitionTranslator.registryTags(given).equals(instance.getTagsList())
                 ? given
@@ -79,8 +80,7 @@ public final class ConsulInstanceJson {
         meta.remove(StoredFields.REASON);
         StoredFields.object(fields, StoredFields.META)
                 .properties()
-                .forEach(entry ->
-                        meta.putIfAbsent(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry -> meta.putIfAbsent(entry.getKey(), LenientJson.text(entry.getValue())));
         Map.of("version", instance.getVersion(), "zone", instance.getZone(), "region", instance.getRegion())
                 .forEach((name, value) -> {
                     if (!value.isEmpty()) {
@@ -114,8 +114,8 @@ public final class ConsulInstanceJson {
         StoredFields.object(fields, StoredFields.TAGGED_ADDRESSES)
                 .properties()
                 .forEach(entry -> tagged.putObject(entry.getKey())
-                        .put("Address", entry.getValue().path("Address").asText())
-                        .put("Port", entry.getValue().path("Port").asInt()));
+                        .put("Address", LenientJson.text(entry.getValue().path("Address")))
+                        .put("Port", LenientJson.toInt(entry.getValue().path("Port"))));
         if (!tagged.isEmpty()) {
             json.set(name, tagged);
         }

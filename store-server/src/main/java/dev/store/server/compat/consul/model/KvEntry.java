@@ -1,12 +1,12 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import java.math.BigInteger;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A key with its flags and lock state, as Consul shows it.

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.core.records.ResolvedInstance;
 import dev.store.server.core.records.ServiceDirectory;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Evaluates the health checks that a Consul session depends on, to decide whether the session is valid. It uses this
@@ -69,8 +69,8 @@ public final class NodeHealth {
 
     private static void add(Map<String, Boolean> checks, JsonNode check) {
         checks.merge(
-                lower(check.path("CheckID").asText()),
-                check.path("Status").asText().equals("critical"),
+                lower(check.path("CheckID").asString()),
+                check.path("Status").asString().equals("critical"),
                 Boolean::logicalOr);
     }
 

@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates a Consul service definition, without its checks, into an instance of the registry. */
 public final class ServiceDefinitionTranslator {
@@ -162,11 +162,11 @@ public final class ServiceDefinitionTranslator {
     private static void tags(Instance.Builder instance, JsonNode service) {
         List<String> given = new ArrayList<>();
         for (JsonNode tag : ConsulJson.list(service, "Tags")) {
-            if (!tag.isTextual() && !tag.isNull()) {
+            if (!tag.isString() && !tag.isNull()) {
                 throw ConsulJson.typeError("Tags", tag, "string");
             }
-            if (tag.isTextual()) {
-                given.add(tag.textValue());
+            if (tag.isString()) {
+                given.add(tag.stringValue());
             }
         }
         List<String> tags = registryTags(given);

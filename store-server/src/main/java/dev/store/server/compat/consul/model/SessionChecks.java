@@ -1,14 +1,15 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.core.json.LenientJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The health checks that a session depends on.
@@ -51,11 +52,11 @@ public record SessionChecks(ObjectNode fields, boolean dependsOnNode) {
     /** Reads a stored session. Earlier versions stored only the ids. */
     static SessionChecks stored(JsonNode session) {
         if (session.path(STORED) instanceof ObjectNode fields) {
-            return new SessionChecks(fields, session.path(WITH_NODE).asBoolean());
+            return new SessionChecks(fields, LenientJson.toBoolean(session.path(WITH_NODE), false));
         }
         ObjectNode fields = ConsulJson.object();
         ArrayNode ids = fields.putArray(NODE);
-        session.path(DEPRECATED).forEach(id -> ids.add(id.asText()));
+        session.path(DEPRECATED).forEach(id -> ids.add(LenientJson.text(id)));
         return new SessionChecks(fields.putNull(SERVICE), false);
     }
 
@@ -72,9 +73,9 @@ public record SessionChecks(ObjectNode fields, boolean dependsOnNode) {
 
     List<String> ids() {
         List<String> ids = new ArrayList<>();
-        fields.path(DEPRECATED).forEach(id -> ids.add(id.asText()));
-        fields.path(NODE).forEach(id -> ids.add(id.asText()));
-        fields.path(SERVICE).forEach(check -> ids.add(check.path("ID").asText()));
+        fields.path(DEPRECATED).forEach(id -> ids.add(LenientJson.text(id)));
+        fields.path(NODE).forEach(id -> ids.add(LenientJson.text(id)));
+        fields.path(SERVICE).forEach(check -> ids.add(LenientJson.text(check.path("ID"))));
         return ids;
     }
 
@@ -94,7 +95,7 @@ public record SessionChecks(ObjectNode fields, boolean dependsOnNode) {
         }
         JsonNode ids = ConsulJson.list(body, field);
         for (JsonNode id : ids) {
-            if (!id.isTextual()) {
+            if (!id.isString()) {
                 throw ConsulJson.typeError(field, id, "string");
             }
         }

@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.api.Limits;
@@ -9,9 +7,12 @@ import dev.store.api.v1.KeyValue;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.compat.consul.protocol.GoDuration;
+import dev.store.server.core.json.LenientJson;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The settings of a session, which are stored in a key on its lease.
@@ -79,10 +80,12 @@ public record SessionRecord(
     }
 
     private static Duration delay(JsonNode given) {
-        if (given.isMissingNode() || (given.isTextual() && given.asText().isEmpty())) {
+        if (given.isMissingNode() || (given.isString() && given.asString().isEmpty())) {
             return DEFAULT_DELAY;
         }
-        Duration delay = given.canConvertToLong() ? Duration.ofNanos(given.asLong()) : GoDuration.parse(given.asText());
+        Duration delay = LenientJson.fitsLong(given)
+                ? Duration.ofNanos(LenientJson.toLong(given))
+                : GoDuration.parse(LenientJson.text(given));
         if (delay == null || delay.isNegative()) {
             throw ConsulJson.typeError("LockDelay", given, "a duration such as \"15s\"");
         }
@@ -100,13 +103,15 @@ public record SessionRecord(
 
     public static SessionRecord of(KeyValue entry) {
         JsonNode stored = ConsulJson.read(HttpData.wrap(entry.getValue().toByteArray()));
-        long ttlMillis = stored.path("TTLMillis").asLong();
+        long ttlMillis = LenientJson.toLong(stored.path("TTLMillis"));
         return new SessionRecord(
-                stored.path("Name").asText(),
-                stored.path("Node").asText(),
-                Duration.ofNanos(Math.max(0, stored.path("LockDelay").asLong())),
-                stored.path("Behavior").asText().equals("delete"),
-                stored.path("TTL").asText(ttlMillis == 0 ? "" : GoDuration.format(Duration.ofMillis(ttlMillis))),
+                LenientJson.text(stored.path("Name")),
+                LenientJson.text(stored.path("Node")),
+                Duration.ofNanos(Math.max(0, LenientJson.toLong(stored.path("LockDelay")))),
+                LenientJson.text(stored.path("Behavior")).equals("delete"),
+                stored.hasNonNull("TTL") || ttlMillis == 0
+                        ? stored.path("TTL").asString("")
+                        : GoDuration.format(Duration.ofMillis(ttlMillis)),
                 SessionChecks.stored(stored));
     }
 

@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.api.Limits;
 import dev.store.api.v1.Instance;
@@ -10,6 +8,8 @@ import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.core.records.Instances;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The names of Consul's adapter fields. Adapter fields are extra name-value pairs on an instance, node or check; these

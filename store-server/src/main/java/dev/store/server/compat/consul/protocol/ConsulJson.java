@@ -1,21 +1,13 @@
 package dev.store.server.compat.consul.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.http.JsonChunks;
 import dev.store.server.core.http.JsonErrors;
-import java.io.IOException;
+import dev.store.server.core.json.JsonMappers;
+import dev.store.server.core.json.LenientJson;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +16,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes JSON with the conventions of Go: field names are case-insensitive, and {@code null} means that a
@@ -32,12 +32,10 @@ import java.util.function.Predicate;
 public final class ConsulJson {
     private static final int MAX_DEPTH = 32;
     private static final int MAX_QUOTED_CHARACTERS = 100;
-    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .build())
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper MAPPER = JsonMappers.mapper(
+                    JsonMappers.limits().maxNestingDepth(MAX_DEPTH))
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private ConsulJson() {}
 
@@ -67,9 +65,9 @@ public final class ConsulJson {
     /** A write-only object with the wanted elements of all groups, each under the value of one of its fields. The last group wins. */
     public static JsonNode lazyObject(List<List<ObjectNode>> groups, Predicate<JsonNode> wanted, String field) {
         List<ObjectNode> elements = LazyLists.distinct(
-                Lists.reverse(groups), wanted, element -> element.path(field).asText());
+                Lists.reverse(groups), wanted, element -> element.path(field).asString());
         return JsonChunks.object(Lists.transform(
-                elements, element -> Map.entry(element.path(field).asText(), element)));
+                elements, element -> Map.entry(element.path(field).asString(), element)));
     }
 
     /** An object with string values. */
@@ -106,21 +104,17 @@ public final class ConsulJson {
         try {
             JsonNode read = MAPPER.readTree(body.array());
             return read.isNull() ? MissingNode.getInstance() : read;
-        } catch (JsonProcessingException e) {
-            throw ConsulException.badRequest("Request decode failed: " + JsonErrors.reason(e));
-        } catch (IOException e) {
+        } catch (JacksonIOException e) {
             throw ConsulException.badRequest("Request decode failed");
+        } catch (JacksonException e) {
+            throw ConsulException.badRequest("Request decode failed: " + JsonErrors.reason(e));
         }
     }
 
     public static byte[] write(JsonNode node, boolean pretty) {
-        try {
-            return pretty
-                    ? MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(node)
-                    : MAPPER.writeValueAsBytes(node);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write the response as JSON", e);
-        }
+        return pretty
+                ? MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(node)
+                : MAPPER.writeValueAsBytes(node);
     }
 
     /** Finds a field by name, ignoring case and underscores; a missing node if it is absent or null. */
@@ -140,10 +134,10 @@ public final class ConsulJson {
     /** A string field; empty if it is missing. */
     public static String text(JsonNode object, String name) {
         JsonNode value = field(object, name);
-        if (!value.isMissingNode() && !value.isTextual()) {
+        if (!value.isMissingNode() && !value.isString()) {
             throw typeError(name, value, "string");
         }
-        return value.asText("");
+        return value.asString("");
     }
 
     /** A boolean; false if it is missing. */
@@ -158,12 +152,14 @@ public final class ConsulJson {
     /** A duration as a Go string or in nanoseconds; zero if it is missing. */
     public static Duration duration(JsonNode object, String name) {
         JsonNode given = field(object, name);
-        if (given.isMissingNode() || (given.isTextual() && given.asText().isEmpty())) {
+        if (given.isMissingNode() || (given.isString() && given.asString().isEmpty())) {
             return Duration.ZERO;
         }
-        Duration duration = given.isTextual()
-                ? GoDuration.parse(given.asText())
-                : given.canConvertToLong() && given.asLong() >= 0 ? Duration.ofNanos(given.asLong()) : null;
+        Duration duration = given.isString()
+                ? GoDuration.parse(given.asString())
+                : LenientJson.fitsLong(given) && LenientJson.toLong(given) >= 0
+                        ? Duration.ofNanos(LenientJson.toLong(given))
+                        : null;
         if (duration == null) {
             throw ConsulException.badRequest("Request decode failed: " + name + ": invalid duration "
                     + sanitize(given.toString()) + " (expected: a duration such as \"10s\")");
@@ -196,8 +192,8 @@ public final class ConsulJson {
             return value.properties().stream().allMatch(field -> isZero(field.getValue()));
         }
         return switch (value.getNodeType()) {
-            case STRING -> value.asText().isEmpty();
-            case NUMBER -> value.asDouble() == 0;
+            case STRING -> value.asString().isEmpty();
+            case NUMBER -> value.numberValue().doubleValue() == 0;
             case BOOLEAN -> !value.asBoolean();
             default -> value.isEmpty();
         };
@@ -240,12 +236,12 @@ public final class ConsulJson {
     public static Map<String, String> strings(JsonNode object, String name) {
         Map<String, String> strings = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : objectField(object, name).properties()) {
-            if (!entry.getValue().isNull() && !entry.getValue().isTextual()) {
+            if (!entry.getValue().isNull() && !entry.getValue().isString()) {
                 throw typeError(name + "." + entry.getKey(), entry.getValue(), "string");
             }
             strings.put(
                     entry.getKey(),
-                    entry.getValue().isNull() ? "" : entry.getValue().textValue());
+                    entry.getValue().isNull() ? "" : entry.getValue().stringValue());
         }
         return strings;
     }

@@ -1,7 +1,5 @@
 package dev.store.server.compat.consul.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
@@ -33,6 +31,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * The routes below {@code /v1/session/}. A session is a lease, plus a second lease that outlives it by the lock delay.

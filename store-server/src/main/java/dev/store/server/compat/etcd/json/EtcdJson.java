@@ -1,6 +1,5 @@
 package dev.store.server.compat.etcd.json;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -9,6 +8,7 @@ import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.http.HttpAdapter;
 import dev.store.server.core.http.HttpErrors;
 import dev.store.server.core.http.Routes;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The routes of etcd's JSON gateway. */
 public final class EtcdJson implements HttpAdapter {

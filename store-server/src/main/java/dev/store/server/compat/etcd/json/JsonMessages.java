@@ -1,19 +1,18 @@
 package dev.store.server.compat.etcd.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.store.server.core.http.JsonErrors;
 import dev.store.server.core.http.ProtoJson;
+import dev.store.server.core.json.JsonMappers;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Converts messages to and from JSON as etcd's gateway does: proto field names, bytes in base64, 64-bit numbers as
@@ -23,7 +22,7 @@ final class JsonMessages {
     static final ProtoJson PRINTER = new ProtoJson(JsonFormat.printer());
 
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = JsonMappers.DEFAULT;
 
     private JsonMessages() {}
 
@@ -38,23 +37,16 @@ final class JsonMessages {
         try (MappingIterator<JsonNode> values = MAPPER.readerFor(JsonNode.class).readValues(body)) {
             while (values.hasNext()) {
                 Message.Builder builder = prototype.newBuilderForType();
-                PARSER.merge(values.next().toString(), builder);
+                PARSER.merge(MAPPER.writeValueAsString(values.next()), builder);
                 messages.add(builder.build());
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("body: " + e.getMessage(), e);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("body: " + JsonErrors.reason(e) + " (expected: JSON)", e);
         } catch (RuntimeException e) {
-            // The iterator wraps parse errors in unchecked exceptions.
-            throw new IllegalArgumentException("body: " + cause(e) + " (expected: JSON)", e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new IllegalArgumentException("body: " + e + " (expected: JSON)", e);
         }
         return messages.isEmpty() ? List.of(prototype) : messages;
-    }
-
-    private static String cause(RuntimeException e) {
-        return e.getCause() instanceof JsonProcessingException json ? JsonErrors.reason(json) : e.toString();
     }
 }

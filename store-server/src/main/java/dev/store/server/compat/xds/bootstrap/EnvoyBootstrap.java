@@ -1,11 +1,11 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsTelemetry;
 import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the bootstrap file for Envoy. */
 final class EnvoyBootstrap {

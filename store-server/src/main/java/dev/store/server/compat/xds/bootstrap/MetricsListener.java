@@ -1,7 +1,5 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.store.api.internal.Sha256;
 import dev.store.server.compat.xds.resource.HttpOptions;
@@ -11,6 +9,8 @@ import dev.store.server.compat.xds.v3.Router;
 import dev.store.server.settings.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds {@code /metrics} and {@code /ready} to Envoy's bootstrap file. Envoy serves metrics only on its admin interface, which can also stop the

@@ -1,7 +1,7 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Adds limits on the memory and the connections of a gateway to Envoy's bootstrap file. Envoy has neither by default. */
 final class OverloadManager {

@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
@@ -12,6 +11,7 @@ import dev.store.server.core.records.HostAddress;
 import dev.store.server.settings.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The ports of a sidecar besides its outbound HTTP listener: the inbound listeners in front of the local application, and the local

@@ -1,13 +1,13 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.store.server.compat.xds.resource.HostAddresses;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.compat.xds.v3.HttpProtocolOptions;
 import dev.store.server.compat.xds.v3.UpstreamTlsContext;
 import dev.store.server.settings.Endpoint;
 import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Adds a cluster to the static resources of Envoy's bootstrap file. */
 final class StaticCluster {

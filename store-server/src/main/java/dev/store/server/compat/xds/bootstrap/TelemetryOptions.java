@@ -1,6 +1,5 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Value;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
@@ -13,6 +12,7 @@ import dev.store.server.settings.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The validated telemetry options of a proxy. The bootstrap file holds them, and the proxy sends them in its node metadata. They are

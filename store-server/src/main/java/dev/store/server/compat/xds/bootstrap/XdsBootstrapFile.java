@@ -1,9 +1,5 @@
 package dev.store.server.compat.xds.bootstrap;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.util.Durations;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -17,6 +13,7 @@ import dev.store.server.compat.xds.resource.NodeInfo;
 import dev.store.server.compat.xds.resource.ResourceName;
 import dev.store.server.compat.xds.resource.TransportSocketBuilder;
 import dev.store.server.core.canary.CanaryCandidate;
+import dev.store.server.core.json.JsonMappers;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.settings.Endpoint;
 import io.netty.util.NetUtil;
@@ -24,6 +21,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Generates the bootstrap file of an xDS client: the members' addresses, the credentials for connecting to them, and
@@ -41,7 +41,7 @@ public final class XdsBootstrapFile {
     /** Stands for the system's trusted CAs. Envoy needs their path. */
     static final String SYSTEM = "system";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMappers.DEFAULT;
 
     private final XdsBootstrapRequest request;
     private final String namespace;
@@ -155,11 +155,7 @@ public final class XdsBootstrapFile {
             case XDS_CLIENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                 throw invalid("type", request.getTypeValue() + "", "grpc or envoy");
         };
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write the bootstrap file as JSON", e);
-        }
+        return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(file) + "\n";
     }
 
     private ObjectNode node() {

@@ -1,12 +1,12 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.format.Assignments;
 import dev.store.api.format.SyntaxException;
 import dev.store.api.v1.ConfigType;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Parses INI and dotenv content into a JSON object of strings, in which a section is a nested object. */
 final class AssignmentsContent {

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
@@ -18,6 +17,7 @@ import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the values of well-formed content that will not reach a program as they are written. There is one warning for each cause,

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Validates configuration content against its format, and parses structured formats into a JSON tree. */
 public final class ContentParser {
@@ -174,11 +174,11 @@ public final class ContentParser {
         }
     }
 
-    private static int line(String text, int at) {
+    static int line(String text, int at) {
         return 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
     }
 
-    private static int column(String text, int at) {
+    static int column(String text, int at) {
         return at - text.lastIndexOf('\n', Math.max(0, at - 1));
     }
 

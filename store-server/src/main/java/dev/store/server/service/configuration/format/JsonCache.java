@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
@@ -12,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A size-bounded LRU cache of content converted to JSON, so that a new version is not parsed once for each subscriber.

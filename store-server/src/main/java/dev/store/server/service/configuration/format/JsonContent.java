@@ -1,36 +1,36 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.server.core.http.JsonErrors;
+import dev.store.server.core.json.JsonMappers;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Parses and writes strict JSON within the content limits. */
 public final class JsonContent {
-    static final StreamReadConstraints CONSTRAINTS = StreamReadConstraints.builder()
+    static final StreamReadConstraints CONSTRAINTS = JsonMappers.limits()
             .maxNestingDepth(Limits.CONFIG_CONTENT_DEPTH)
             .maxStringLength(Limits.CONFIG_CONTENT_BYTES)
             .maxNumberLength(VerbatimDecimal.MAX_DIGITS)
             .build();
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    static final JsonMapper MAPPER = JsonMapper.builder(
-                    JsonFactory.builder().streamReadConstraints(CONSTRAINTS).build())
+    static final JsonMapper MAPPER = JsonMappers.mapper(CONSTRAINTS.rebuild())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
             .build();
@@ -45,20 +45,17 @@ public final class JsonContent {
             }
             JsonNode tree = value(parser, size, 0);
             if (parser.nextToken() != null) {
-                JsonLocation at = parser.currentTokenLocation();
+                TokenStreamLocation at = parser.currentTokenLocation();
                 throw new ContentParser.Malformed("more than one value", at.getLineNr(), at.getColumnNr());
             }
             return tree;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw malformed(e);
-        } catch (IOException e) {
-            throw new IllegalStateException("reading from a string failed", e);
         }
     }
 
     /** Builds the tree by hand, because Jackson's trees lose the original spelling of numbers. */
-    private static JsonNode value(JsonParser parser, TreeSize size, int depth)
-            throws IOException, ContentParser.Malformed {
+    private static JsonNode value(JsonParser parser, TreeSize size, int depth) throws ContentParser.Malformed {
         size.add();
         TreeSize.depth(depth);
         return switch (parser.currentToken()) {
@@ -78,11 +75,11 @@ public final class JsonContent {
                 }
                 yield array;
             }
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> VerbatimDecimal.of(parser.getText());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> VerbatimDecimal.of(parser.getString());
             case VALUE_TRUE -> NODES.booleanNode(true);
             case VALUE_FALSE -> NODES.booleanNode(false);
             case VALUE_NULL -> NODES.nullNode();
-            default -> NODES.textNode(parser.getText());
+            default -> NODES.stringNode(parser.getString());
         };
     }
 
@@ -104,10 +101,11 @@ public final class JsonContent {
         try {
             MAPPER.writeValue(new Bounded(target, maxBytes), tree);
             return true;
-        } catch (TooLong e) {
-            return false;
-        } catch (IOException e) {
-            throw new IllegalStateException("a parsed tree cannot be serialized", e);
+        } catch (JacksonIOException e) {
+            if (e.getCause() instanceof TooLong) {
+                return false;
+            }
+            throw e;
         }
     }
 
@@ -144,8 +142,8 @@ public final class JsonContent {
         }
     }
 
-    static ContentParser.Malformed malformed(JsonProcessingException e) {
-        JsonLocation at = e.getLocation();
+    static ContentParser.Malformed malformed(JacksonException e) {
+        TokenStreamLocation at = e.getLocation();
         String reason = JsonErrors.reason(e);
         return at == null
                 ? new ContentParser.Malformed(reason, 0, 0)

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Replaces placeholders in content with values from other entries: {@code ${group/name:key}} and {@code ${group/name}}.
@@ -209,13 +209,13 @@ public final class PlaceholderResolver {
         String raw = node == null ? target.entry.getContent().toStringUtf8() : text(node);
         ConfigType type = whole != null
                 ? ConfigTypes.of(target.entry)
-                : node != null && node.isContainerNode() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
+                : node != null && node.isContainer() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
         chain.add(reference);
         // A password is inserted as it is, even if it looks like a placeholder.
         boolean verbatim = target.entry.getSecret();
         String value = !verbatim ? replace(raw, type, chain) : marksSecrets ? SecretMarks.mark(raw) : raw;
         chain.remove(chain.size() - 1);
-        return new Quoting.Value(value, whole, verbatim && (node == null || node.isTextual()));
+        return new Quoting.Value(value, whole, verbatim && (node == null || node.isString()));
     }
 
     private Text target(String reference, String entry, List<String> chain) {

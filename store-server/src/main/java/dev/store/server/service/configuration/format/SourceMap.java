@@ -1,14 +1,9 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.Assignments;
 import dev.store.api.v1.ConfigType;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,6 +18,9 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
 
 /**
  * The line and column of a value in well-formed content, and those of its children. Schemas check a tree without
@@ -105,19 +103,17 @@ public record SourceMap(int line, int column, Map<String, SourceMap> children) {
         try (JsonParser parser = JsonContent.MAPPER.createParser(text)) {
             parser.nextToken();
             json(parser, root);
-        } catch (IOException e) {
-            throw new UncheckedIOException("well-formed JSON could not be read again", e);
         }
     }
 
-    private static void json(JsonParser parser, SourceMap parent) throws IOException {
+    private static void json(JsonParser parser, SourceMap parent) {
         if (!parser.currentToken().isStructStart()) {
             return;
         }
         while (!parser.nextToken().isStructEnd()) {
-            JsonLocation start = parser.currentTokenLocation();
+            TokenStreamLocation start = parser.currentTokenLocation();
             SourceMap child = at(start.getLineNr(), start.getColumnNr());
-            if (parser.currentToken() == JsonToken.FIELD_NAME) {
+            if (parser.currentToken() == JsonToken.PROPERTY_NAME) {
                 parent.children.put(parser.currentName(), child);
                 parser.nextToken();
             } else {

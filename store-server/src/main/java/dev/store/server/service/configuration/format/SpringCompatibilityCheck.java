@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.core.spring.Property;
@@ -21,6 +20,7 @@ import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds content that a Spring application reads differently from a schema. Schemas see YAML 1.2 and {@link java.util.Properties},
@@ -144,7 +144,7 @@ public final class SpringCompatibilityCheck {
         if (spring instanceof Boolean) {
             return ours.isBoolean();
         }
-        return spring == null ? ours.isNull() : ours.isTextual();
+        return spring == null ? ours.isNull() : ours.isString();
     }
 
     private static Optional<String> inProperties(String text, JsonNode tree) {
@@ -157,7 +157,7 @@ public final class SpringCompatibilityCheck {
                 .flatMap(document -> document.entrySet().stream())
                 .filter(property -> !property.getValue()
                         .text()
-                        .equals(tree.path(property.getKey()).textValue()))
+                        .equals(tree.path(property.getKey()).stringValue(null)))
                 .findFirst()
                 .map(property -> "Spring reads " + ConfigRequests.abbreviate(property.getKey()) + " as "
                         + shown(property.getValue().value())

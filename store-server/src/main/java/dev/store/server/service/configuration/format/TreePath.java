@@ -1,9 +1,10 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import dev.store.server.core.json.LenientJson;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Looks up a value in a tree by JSON pointer ({@code /db/hosts/0}) or by dotted path ({@code db.hosts[0]}). Names can
@@ -70,7 +71,7 @@ final class TreePath {
      */
     static @Nullable String text(JsonNode value, int maxBytes) {
         if (value.isValueNode()) {
-            return value.asText();
+            return LenientJson.text(value);
         }
         ByteString json = JsonContent.write(value, maxBytes);
         return json == null ? null : json.toStringUtf8();

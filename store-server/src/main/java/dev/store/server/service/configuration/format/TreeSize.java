@@ -1,8 +1,8 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import java.util.ArrayDeque;
+import tools.jackson.databind.JsonNode;
 
 /** Limits the size and depth of a tree while it is built, so that aliases cannot expand small content without bound. */
 final class TreeSize {

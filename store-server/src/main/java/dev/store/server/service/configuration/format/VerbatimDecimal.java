@@ -1,11 +1,12 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.DoubleNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A decimal that keeps its original spelling, so that 1.10 does not become 1.1, nor 100000000.00 become 1.0E8. Jackson
@@ -39,7 +40,7 @@ final class VerbatimDecimal extends BigDecimal {
         try {
             VerbatimDecimal value = new VerbatimDecimal(text);
             if (Math.abs((long) value.scale()) <= MAX_SCALE) {
-                return DecimalNode.valueOf(value);
+                return new Node(value);
             }
         } catch (NumberFormatException e) {
             // The exponent is outside the range of BigDecimal.
@@ -60,5 +61,24 @@ final class VerbatimDecimal extends BigDecimal {
     @Override
     public String toString() {
         return written;
+    }
+
+    /** A node that compares by value, so that 1.10 equals 1.1. Jackson's own node also compares the scale. */
+    private static final class Node extends DecimalNode {
+        private static final long serialVersionUID = 1L;
+
+        Node(BigDecimal value) {
+            super(value);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Node node && decimalValue().compareTo(node.decimalValue()) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return Double.hashCode(decimalValue().doubleValue());
+        }
     }
 }

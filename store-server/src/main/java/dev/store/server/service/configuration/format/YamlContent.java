@@ -1,7 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import dev.store.api.Limits;
 import dev.store.api.text.YamlErrors;
 import java.util.ArrayList;
@@ -17,6 +15,8 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /**
  * Parses YAML 1.2 in two passes. The first checks size and depth on the event stream, which needs no recursion. The

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigType;
@@ -14,6 +13,7 @@ import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Quotes placeholder values for YAML. An unquoted placeholder takes the type of its value: a number, a JSON structure
@@ -106,7 +106,7 @@ final class YamlQuoting implements Quoting {
                 ? ConfigType.CONFIG_TYPE_JSON
                 : value.wholeOf();
         JsonNode tree = ContentParser.treeIfAny(type, ByteString.copyFromUtf8(text));
-        if (tree != null && tree.isContainerNode()) {
+        if (tree != null && tree.isContainer()) {
             // Null if alias expansion makes the tree too large.
             return TreePath.text(tree, Limits.VALUE_BYTES);
         }

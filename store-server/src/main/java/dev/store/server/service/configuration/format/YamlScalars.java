@@ -1,11 +1,11 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DoubleNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Resolves plain YAML scalars by the core schema of YAML 1.2.2, section 10.3.2. */
 final class YamlScalars {
@@ -27,14 +27,14 @@ final class YamlScalars {
             case ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF" -> DoubleNode.valueOf(Double.POSITIVE_INFINITY);
             case "-.inf", "-.Inf", "-.INF" -> DoubleNode.valueOf(Double.NEGATIVE_INFINITY);
             case ".nan", ".NaN", ".NAN" -> DoubleNode.valueOf(Double.NaN);
-            default -> beginsAsNumber(text) ? number(text) : NODES.textNode(text);
+            default -> beginsAsNumber(text) ? number(text) : NODES.stringNode(text);
         };
     }
 
     /** Whether an unquoted scalar gives the same characters when its value is converted to a string. */
     static boolean keepsText(String text) {
         JsonNode value = plain(text);
-        return !value.isNull() && value.asText().equals(text);
+        return !value.isNull() && value.asString().equals(text);
     }
 
     /**
@@ -57,7 +57,7 @@ final class YamlScalars {
         }
         Matcher decimal = FLOAT.matcher(text);
         if (!decimal.matches()) {
-            return NODES.textNode(text);
+            return NODES.stringNode(text);
         }
         // Normalize to JSON syntax: no plus sign, and a digit on both sides of the point.
         String before = decimal.group(2) == null ? "0" : decimal.group(2);

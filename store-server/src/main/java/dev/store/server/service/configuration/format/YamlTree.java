@@ -1,9 +1,5 @@
 package dev.store.server.service.configuration.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.server.core.records.WrittenScalar;
@@ -20,6 +16,10 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts a YAML document to a JSON tree. Aliases are expanded and count towards the limits. Application tags such as
@@ -77,11 +77,11 @@ final class YamlTree {
         String text = node.getValue();
         Tag tag = node.getTag();
         if (tag.equals(Tag.BINARY)) {
-            return NODES.textNode(BLANKS.matcher(text).replaceAll(""));
+            return NODES.stringNode(BLANKS.matcher(text).replaceAll(""));
         }
         // A quoted scalar is a string unless it has another explicit tag.
         return tag.equals(Tag.STR) || (!node.isPlain() && !VALUES.contains(tag))
-                ? NODES.textNode(text)
+                ? NODES.stringNode(text)
                 : YamlScalars.plain(text);
     }
 

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.publish;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -34,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Serves {@code Config.Validate}. The verdict comes from the same {@link PublishValidator} that checks a publication, so

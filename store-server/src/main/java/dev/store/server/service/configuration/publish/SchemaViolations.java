@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.publish;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the stored versions that violate a new schema. One instance serves one read. */
 final class SchemaViolations {

@@ -1,10 +1,5 @@
 package dev.store.server.service.configuration.reference;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
@@ -17,6 +12,11 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One version of an entry in plain text, with what has been parsed of it so far. Not thread-safe. */
 final class Content {
@@ -99,7 +99,7 @@ final class Content {
 
     /** YAML's aliases share nodes, so each is copied once. */
     private static JsonNode blank(JsonNode node, IdentityHashMap<JsonNode, JsonNode> copies) {
-        JsonNode known = node.isContainerNode() ? copies.get(node) : IntNode.valueOf(Integer.parseInt(BLANK));
+        JsonNode known = node.isContainer() ? copies.get(node) : IntNode.valueOf(Integer.parseInt(BLANK));
         if (known != null) {
             return known;
         }

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.reference;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import dev.store.server.service.configuration.state.Reference.Kind;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the references in the content of one entry. */
 final class ReferenceScanner {
@@ -70,8 +70,8 @@ final class ReferenceScanner {
 
     private void addPlaceholders(JsonNode node, Set<JsonNode> seen) {
         if (seen.add(node)) {
-            addPlaceholders(node.asText());
-            node.fieldNames().forEachRemaining(this::addPlaceholders);
+            addPlaceholders(node.asString(""));
+            node.propertyNames().forEach(this::addPlaceholders);
             node.forEach(child -> addPlaceholders(child, seen));
         }
     }

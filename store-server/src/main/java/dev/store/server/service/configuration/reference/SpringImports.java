@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.reference;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
 import dev.store.server.core.spring.FlatProperties;
@@ -27,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the Spring imports of one entry, with the parsers and the placeholder resolver of the Config Server endpoint. */
 final class SpringImports {

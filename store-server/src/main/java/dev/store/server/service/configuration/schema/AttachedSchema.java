@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -11,6 +10,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** A schema that is attached to an entry or a group. It is compiled lazily. */
 public final class AttachedSchema {

@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -9,12 +8,14 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.DefaultDialectRegistry;
 import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.regex.RegularExpressionFactory;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.RegexText;
+import dev.store.server.core.json.LenientJson;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonContent;
 import dev.store.server.service.configuration.request.ConfigRequests;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A compiled JSON Schema. References must point inside the schema, so no file or URL is ever read. Patterns use RE2,
@@ -103,6 +105,7 @@ public final class JsonSchema {
         return SchemaRegistry.withDefaultDialect(
                 version,
                 builder -> builder.schemaRegistryConfig(config)
+                        .dialectRegistry(new DefaultDialectRegistry(StableKeywords::dialect))
                         .schemaLoader(
                                 loader -> loader.block(iri -> !iri.toString().contains("json-schema.org/"))));
     }
@@ -112,12 +115,12 @@ public final class JsonSchema {
         if (named == null) {
             return SpecificationVersion.DRAFT_2020_12;
         }
-        String id = named.asText();
+        String id = LenientJson.text(named);
         return SpecificationVersion.fromDialectId(id)
                 .or(() -> SpecificationVersion.fromDialectId(id + "#"))
                 // The ids of old drafts use http, but users often write https.
                 .or(() -> SpecificationVersion.fromDialectId(id.replaceFirst("^https:", "http:")))
-                .orElseThrow(() -> malformed(" at \"/$schema\": \"" + ConfigRequests.abbreviate(named.asText())
+                .orElseThrow(() -> malformed(" at \"/$schema\": \"" + ConfigRequests.abbreviate(LenientJson.text(named))
                         + "\" (expected: the id of draft 2020-12, 2019-09, 7, 6 or 4)"));
     }
 
@@ -129,16 +132,16 @@ public final class JsonSchema {
             for (Map.Entry<String, JsonNode> field : node.properties()) {
                 JsonNode value = field.getValue();
                 if (REFERENCES.contains(field.getKey())
-                        && value.isTextual()
-                        && !value.asText().startsWith("#")) {
-                    throw malformed(": " + field.getKey() + " \"" + ConfigRequests.abbreviate(value.asText())
+                        && value.isString()
+                        && !value.asString().startsWith("#")) {
+                    throw malformed(": " + field.getKey() + " \"" + ConfigRequests.abbreviate(value.asString())
                             + "\" (expected: a reference within the schema, starting with '#')");
                 }
-                if (field.getKey().equals("pattern") && value.isTextual()) {
-                    pattern(value.asText());
+                if (field.getKey().equals("pattern") && value.isString()) {
+                    pattern(value.asString());
                 }
                 if (field.getKey().equals("patternProperties")) {
-                    value.fieldNames().forEachRemaining(JsonSchema::pattern);
+                    value.propertyNames().forEach(JsonSchema::pattern);
                 }
             }
             node.forEach(left::push);

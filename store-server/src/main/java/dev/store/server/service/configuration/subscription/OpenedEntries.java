@@ -1,6 +1,5 @@
 package dev.store.server.service.configuration.subscription;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.server.core.subscription.SharedMessages;
@@ -10,6 +9,7 @@ import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decrypts and parses the target of placeholders once for all entries that use it at about the same time. It checks no

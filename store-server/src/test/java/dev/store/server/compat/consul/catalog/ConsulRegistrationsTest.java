@@ -2,7 +2,6 @@ package dev.store.server.compat.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests the identity of services, checks and nodes in Consul's API. Each test has its own namespace. Request bodies are
@@ -71,8 +71,8 @@ class ConsulRegistrationsTest extends OneNode {
         List<String> checks = new ArrayList<>();
         get(path)
                 .json()
-                .forEach(check -> checks.add(check.path("CheckID").asText() + " "
-                        + check.path("Status").asText()));
+                .forEach(check -> checks.add(check.path("CheckID").asString() + " "
+                        + check.path("Status").asString()));
         return checks;
     }
 
@@ -104,7 +104,7 @@ class ConsulRegistrationsTest extends OneNode {
                 .contains("unknown field \"Service\"");
 
         assertThat(checks("health/node/ext")).containsExactly("c2 critical");
-        assertThat(get("catalog/services").json().fieldNames()).toIterable().containsExactly("cache", "db");
+        assertThat(get("catalog/services").json().propertyNames()).containsExactly("cache", "db");
     }
 
     @Test
@@ -113,10 +113,10 @@ class ConsulRegistrationsTest extends OneNode {
         put("catalog/register", "{'Node':'EXT','Address':'10.0.0.6','NodeMeta':{'rack':'r1'}}");
 
         assertThat(instances("db").get(0).getInstance().getAddress()).isEqualTo("10.0.0.6");
-        assertThat(get("catalog/service/DB?node-meta=rack:r1").json().findValuesAsText("Address"))
+        assertThat(get("catalog/service/DB?node-meta=rack:r1").json().findValuesAsString("Address"))
                 .containsExactly("10.0.0.6");
         assertThat(get("catalog/services?node-meta=rack:r2").json()).isEmpty();
-        assertThat(get("catalog/nodes?filter=Meta.rack==r1").json().findValuesAsText("Node"))
+        assertThat(get("catalog/nodes?filter=Meta.rack==r1").json().findValuesAsString("Node"))
                 .containsExactly("EXT");
     }
 
@@ -155,10 +155,11 @@ class ConsulRegistrationsTest extends OneNode {
                 .setAddress("h"));
 
         register("{'Name':'web','ID':'1'}");
-        assertThat(get("catalog/service/web").json().findValuesAsText("Node")).containsExactly("10.0.0.9", "127.0.0.1");
+        assertThat(get("catalog/service/web").json().findValuesAsString("Node"))
+                .containsExactly("10.0.0.9", "127.0.0.1");
         put("agent/service/deregister/1", "");
 
-        assertThat(get("catalog/service/web").json().findValuesAsText("Node")).containsExactly("10.0.0.9");
+        assertThat(get("catalog/service/web").json().findValuesAsString("Node")).containsExactly("10.0.0.9");
         assertThat(instances("native")).hasSize(1);
     }
 
@@ -186,7 +187,7 @@ class ConsulRegistrationsTest extends OneNode {
 
         register(service.replace("1s", "1h"));
         assertThat(checks("health/checks/w")).containsExactly("a critical", "b passing");
-        assertThat(get("agent/checks").json().at("/a/Output").asText()).isEqualTo("TTL expired");
+        assertThat(get("agent/checks").json().at("/a/Output").asString()).isEqualTo("TTL expired");
         put("agent/check/pass/a", "");
         assertThat(get("health/service/w?passing").json()).hasSize(1);
     }
@@ -205,7 +206,7 @@ class ConsulRegistrationsTest extends OneNode {
                 .setDeregisterAfterMs(60_000)
                 .addChecks(Check.newBuilder().setName("service:o1").setReported(ReportedCheck.getDefaultInstance())));
         put("agent/check/pass/service:o1", "");
-        assertThat(get("catalog/service/old").json().at("/0/Node").asText()).isEqualTo("10.0.0.2");
+        assertThat(get("catalog/service/old").json().at("/0/Node").asString()).isEqualTo("10.0.0.2");
 
         register("{'Name':'old','ID':'o1','Address':'10.0.0.3'}");
 
@@ -249,8 +250,8 @@ class ConsulRegistrationsTest extends OneNode {
                     + "'Weights':{'Passing':500,'Warning':7},'Meta':{'version':'2'},'Address':'http://h_1/'}");
             JsonNode service =
                     get("health/service/demo?passing&tag=GRPC").json().at("/0/Service");
-            assertThat(service.path("ID").asText()).isEqualTo(id);
-            assertThat(service.path("Address").asText()).isEqualTo("http://h_1/");
+            assertThat(service.path("ID").asString()).isEqualTo(id);
+            assertThat(service.path("Address").asString()).isEqualTo("http://h_1/");
             assertThat(service.path("Weights")).hasToString("{\"Passing\":500,\"Warning\":7}");
             Instance instance = instances("demo").get(0).getInstance();
             assertThat(List.of(
@@ -269,8 +270,8 @@ class ConsulRegistrationsTest extends OneNode {
                 "catalog/register",
                 "{'Node':'new','SkipNodeUpdate':true,'Service':{'Service':'w','Address':'127.0.0.9','Connect':{'Native':true}}}");
 
-        assertThat(get("catalog/connect/w").json().findValuesAsText("Node")).containsExactly("new");
-        assertThat(get("health/connect/w").json().findValuesAsText("Native")).containsExactly("true");
+        assertThat(get("catalog/connect/w").json().findValuesAsString("Node")).containsExactly("new");
+        assertThat(get("health/connect/w").json().findValuesAsString("Native")).containsExactly("true");
         assertThat(get("catalog/service/w").json()).hasSize(2);
     }
 
@@ -305,7 +306,7 @@ class ConsulRegistrationsTest extends OneNode {
         assertThat(waiting.join().json()).isEmpty();
         assertThat(instances("w").get(0).getInstance().getDraining()).isTrue();
         assertThat(get("agent/health/service/id/w?format=text").body()).isEqualTo("maintenance");
-        assertThat(get("catalog/services").json().fieldNames()).toIterable().containsExactly("w");
+        assertThat(get("catalog/services").json().propertyNames()).containsExactly("w");
         put("agent/maintenance?enable=false", "");
         assertThat(get("health/service/w?passing").json()).hasSize(1);
     }
@@ -313,7 +314,7 @@ class ConsulRegistrationsTest extends OneNode {
     @Test
     void aQueryWithTheCurrentHashWaitsForAChangeOfTheDefinition() {
         register("{'Name':'w','Check':{'TTL':'1h'}}");
-        String hash = get("agent/service/w").json().path("ContentHash").asText();
+        String hash = get("agent/service/w").json().path("ContentHash").asString();
         CompletableFuture<Response> waiting = consul.getAsync(scoped("agent/service/w?hash=" + hash));
 
         put("agent/check/pass/service:w", "");

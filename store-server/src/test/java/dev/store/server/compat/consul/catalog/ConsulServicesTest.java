@@ -2,7 +2,6 @@ package dev.store.server.compat.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests services through Consul's HTTP API. */
 class ConsulServicesTest extends OneNode {
@@ -85,14 +85,14 @@ class ConsulServicesTest extends OneNode {
                 .addTags("t"));
 
         JsonNode found = passing().get(0);
-        assertThat(found.get("Node").get("Node").asText()).isEqualTo("host");
-        assertThat(found.get("Service").get("Address").asText()).isEqualTo("10.0.0.2");
-        assertThat(found.get("Service").get("Meta").get("zone").asText()).isEqualTo("z");
-        assertThat(found.get("Checks").get(1).get("Status").asText()).isEqualTo("passing");
+        assertThat(found.get("Node").get("Node").asString()).isEqualTo("host");
+        assertThat(found.get("Service").get("Address").asString()).isEqualTo("10.0.0.2");
+        assertThat(found.get("Service").get("Meta").get("zone").asString()).isEqualTo("z");
+        assertThat(found.get("Checks").get(1).get("Status").asString()).isEqualTo("passing");
         assertThat(consul.get("catalog/service/" + service + "?tag=t").json()).hasSize(1);
         assertThat(consul.get("catalog/service/" + service + "?tag=other").json())
                 .isEmpty();
-        assertThat(consul.get("catalog/services").json().get(service).get(0).asText())
+        assertThat(consul.get("catalog/services").json().get(service).get(0).asString())
                 .isEqualTo("t");
         assertThat(consul.get("catalog/node/host").json().get("Services").has("i"))
                 .isTrue();
@@ -111,7 +111,7 @@ class ConsulServicesTest extends OneNode {
         assertThat(passing()).hasSize(1);
         consul.put("agent/check/update/" + check, "{\"Status\":\"warning\",\"Output\":\"slow\"}");
         assertThat(passing()).isEmpty();
-        assertThat(consul.get("agent/checks").json().get(check).get("Output").asText())
+        assertThat(consul.get("agent/checks").json().get(check).get("Output").asString())
                 .isEqualTo("slow");
         assertThat(consul.get("agent/health/service/id/" + service).status()).isEqualTo(429);
         consul.put("agent/check/fail/" + check, "");
@@ -128,7 +128,7 @@ class ConsulServicesTest extends OneNode {
         assertThat(instances().get(0).getInstance().getDraining()).isTrue();
         assertThat(passing()).isEmpty();
         JsonNode checks = consul.get("health/checks/" + service).json();
-        assertThat(checks.get(0).get("Notes").asText()).isEqualTo("disk");
+        assertThat(checks.get(0).get("Notes").asString()).isEqualTo("disk");
         consul.put("agent/service/maintenance/" + service + "?enable=false", "");
         assertThat(passing().get(0).get("Service").get("Meta")).isEmpty();
     }
@@ -186,7 +186,7 @@ class ConsulServicesTest extends OneNode {
                 + "\",\"Port\":5432},\"Check\":{\"Status\":\"passing\"}}";
         assertThat(consul.put("catalog/register", body).body()).isEqualTo("true");
 
-        assertThat(passing().get(0).get("Node").get("Node").asText()).isEqualTo("outside");
+        assertThat(passing().get(0).get("Node").get("Node").asString()).isEqualTo("outside");
 
         consul.put("catalog/deregister", "{\"Node\":\"outside\"}");
         TestCluster.await("all instances are deregistered", () -> instances().isEmpty());
@@ -236,13 +236,13 @@ class ConsulServicesTest extends OneNode {
 
     @Test
     void statusRoutesReportTheLeaderAndAnAgent() {
-        assertThat(consul.get("status/leader").json().asText()).isEqualTo(node().raftEndpoint());
+        assertThat(consul.get("status/leader").json().asString()).isEqualTo(node().raftEndpoint());
         assertThat(consul.get("status/peers").json()).hasSize(1);
         assertThat(consul.get("agent/self")
                         .json()
                         .get("Config")
                         .get("Datacenter")
-                        .asText())
+                        .asString())
                 .isEqualTo("dc1");
         assertThat(consul.get("catalog/datacenters").body()).isEqualTo("[\"dc1\"]");
         assertThat(consul.get("agent/members").json().get(0).get("Status").asInt())

@@ -2,7 +2,6 @@ package dev.store.server.compat.consul.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteRequest;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests keys, sessions and transactions through Consul's HTTP API. */
 class ConsulKeysTest extends OneNode {
@@ -37,7 +37,7 @@ class ConsulKeysTest extends OneNode {
     }
 
     private String session(String body) {
-        return consul.put("session/create", body).json().get("ID").asText();
+        return consul.put("session/create", body).json().get("ID").asString();
     }
 
     private void put(String text, String value) {
@@ -75,8 +75,8 @@ class ConsulKeysTest extends OneNode {
                         .toStringUtf8())
                 .isEqualTo("1");
         JsonNode entry = consul.get(key + "/a%20b,c%2Fd//e").json().get(0);
-        assertThat(entry.get("Key").asText()).isEqualTo(name() + "/a b,c/d//e");
-        assertThat(entry.get("Value").asText()).isEqualTo("MQ==");
+        assertThat(entry.get("Key").asString()).isEqualTo(name() + "/a b,c/d//e");
+        assertThat(entry.get("Value").asString()).isEqualTo("MQ==");
         assertThat(entry.get("Flags").asInt()).isZero();
         assertThat(entry.has("Session")).isFalse();
         assertThat(consul.get(key + "/a%20b,c%2Fd//e?raw").body()).isEqualTo("1");
@@ -127,7 +127,7 @@ class ConsulKeysTest extends OneNode {
     void flagsAreStoredAndTheirCompanionKeyIsHidden() {
         consul.put(key + "?flags=18446744073709551615", "1");
 
-        assertThat(consul.get(key).json().get(0).get("Flags").asText()).isEqualTo("18446744073709551615");
+        assertThat(consul.get(key).json().get(0).get("Flags").asString()).isEqualTo("18446744073709551615");
         assertThat(consul.get(key + "?recurse").json()).hasSize(1);
         assertThat(consul.get(key + "?keys").json()).hasSize(1);
 
@@ -168,7 +168,7 @@ class ConsulKeysTest extends OneNode {
         assertThat(consul.put(key + "?acquire=" + other, "2").body()).isEqualTo("false");
         assertThat(consul.put(key + "?acquire=" + one, "3").body()).isEqualTo("true");
         JsonNode held = consul.get(key).json().get(0);
-        assertThat(held.get("Session").asText()).isEqualTo(one);
+        assertThat(held.get("Session").asString()).isEqualTo(one);
         assertThat(held.get("LockIndex").asInt()).isEqualTo(1);
 
         assertThat(consul.put(key + "?release=" + other, "").body()).isEqualTo("false");
@@ -216,10 +216,10 @@ class ConsulKeysTest extends OneNode {
         String one = session("{\"Name\":\"one\",\"Node\":\"here\",\"TTL\":\"15s\",\"LockDelay\":\"5s\"}");
 
         JsonNode renewed = consul.put("session/renew/" + one, "").json().get(0);
-        assertThat(renewed.get("TTL").asText()).isEqualTo("15s");
+        assertThat(renewed.get("TTL").asString()).isEqualTo("15s");
         assertThat(renewed.get("LockDelay").asLong()).isEqualTo(5_000_000_000L);
-        assertThat(renewed.get("Behavior").asText()).isEqualTo("release");
-        assertThat(consul.get("session/info/" + one).json().get(0).get("Name").asText())
+        assertThat(renewed.get("Behavior").asString()).isEqualTo("release");
+        assertThat(consul.get("session/info/" + one).json().get(0).get("Name").asString())
                 .isEqualTo("one");
         assertThat(consul.get("session/node/here").json()).hasSize(1);
         assertThat(consul.get("session/list").body()).contains(one);
@@ -310,7 +310,7 @@ class ConsulKeysTest extends OneNode {
                 .json()
                 .get("Results");
 
-        assertThat(results.findValuesAsText("Key"))
+        assertThat(results.findValuesAsString("Key"))
                 .map(found -> found.substring(name().length()))
                 .containsExactly("/kept", "/new", "/kept", "/new");
         assertThat(consul.get(key + "/?recurse").json())
@@ -336,7 +336,7 @@ class ConsulKeysTest extends OneNode {
         Response refused = txn(List.of(op("lock", ""), op("get", "")));
 
         assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.json().findValuesAsText("What"))
+        assertThat(refused.json().findValuesAsString("What"))
                 .containsExactly("missing session", "key \"" + name() + "\" doesn't exist");
     }
 
@@ -351,7 +351,7 @@ class ConsulKeysTest extends OneNode {
         assertThat(txn(List.of(op("set", ""), node))
                         .json()
                         .at("/Results/1/Node/Address")
-                        .asText())
+                        .asString())
                 .isEqualTo("127.0.0.9");
         assertThat(txn(List.of(node.replace("get", "delete"))).body()).startsWith("Node.Verb");
     }
@@ -382,7 +382,7 @@ class ConsulKeysTest extends OneNode {
 
     @Test
     void statusRoutesShowTheClusterAndOtherRoutesSayThatTheyAreNotOffered() {
-        assertThat(consul.get("agent/self").json().at("/Stats/raft/state").asText())
+        assertThat(consul.get("agent/self").json().at("/Stats/raft/state").asString())
                 .isEqualTo("Leader");
         assertThat(consul.get("operator/raft/configuration").json().at("/Servers/0/Address"))
                 .isEqualTo(consul.get("status/leader").json());
@@ -416,7 +416,7 @@ class ConsulKeysTest extends OneNode {
 
         JsonNode done = consul.put("txn", "[" + set + "," + get + "]").json();
         assertThat(done.get("Errors").isNull()).isTrue();
-        assertThat(done.get("Results").get(1).get("KV").get("Value").asText()).isEqualTo("MQ==");
+        assertThat(done.get("Results").get(1).get("KV").get("Value").asString()).isEqualTo("MQ==");
         assertThat(done.get("Results").get(0).get("KV").get("ModifyIndex"))
                 .isEqualTo(consul.get(key + "/a").json().get(0).get("ModifyIndex"));
     }

@@ -2,7 +2,6 @@ package dev.store.server.compat.consul.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.InstanceRef;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the life cycle of Consul sessions, through a Raft follower. */
 @Timeout(120)
@@ -53,7 +53,7 @@ class ConsulSessionsTest {
 
         assertThat(ttlMs(id.lease())).isEqualTo(180_000);
         assertThat(ttlMs(id.delayLease())).isEqualTo(240_000);
-        assertThat(info(id.text()).path("TTL").asText()).isEqualTo("90s");
+        assertThat(info(id.text()).path("TTL").asString()).isEqualTo("90s");
     }
 
     @Test
@@ -197,7 +197,7 @@ class ConsulSessionsTest {
 
         JsonNode renewed = put("session/renew/" + id.text(), "").json().get(0);
 
-        assertThat(renewed.path("TTL").asText()).isEqualTo("1m30s");
+        assertThat(renewed.path("TTL").asString()).isEqualTo("1m30s");
         assertThat(renewed.path("NodeChecks")).hasToString("[\"gone\"]");
         assertThat(consul.get(key).body()).contains("\"Flags\":7", "\"LockIndex\":3", id.text());
         assertThat(put(key + "?release=" + id.text(), "").body()).isEqualTo("true");
@@ -232,7 +232,7 @@ class ConsulSessionsTest {
     }
 
     private String session(String body) {
-        return put("session/create", body).json().get("ID").asText();
+        return put("session/create", body).json().get("ID").asString();
     }
 
     private JsonNode info(String session) {

@@ -3,8 +3,6 @@ package dev.store.server.compat.xds.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.TextFormat;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.XdsBootstrapRequest;
@@ -13,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the validation of the sidecar and telemetry options of a bootstrap file. */
 class ProxyOptionsTest {
@@ -66,7 +66,7 @@ class ProxyOptionsTest {
                 .readTree(file("telemetry {metrics: '1' admin_socket: '/run/a.sock'}"))
                 .at("/admin/address");
 
-        assertThat(address.at("/pipe/path").asText()).isEqualTo("/run/a.sock");
+        assertThat(address.at("/pipe/path").asString()).isEqualTo("/run/a.sock");
         assertThat(Integer.toOctalString(address.at("/pipe/mode").asInt())).isEqualTo("600");
     }
 

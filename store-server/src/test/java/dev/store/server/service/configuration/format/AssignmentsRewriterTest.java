@@ -3,7 +3,6 @@ package dev.store.server.service.configuration.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.Assignments;
@@ -17,6 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Tests placeholders in INI and dotenv content. */
 class AssignmentsRewriterTest {

@@ -3,7 +3,6 @@ package dev.store.server.service.configuration.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
 import dev.store.seeds.Cases;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that each content format is parsed according to its specification. */
 class FormatsTest {
@@ -190,7 +190,7 @@ class FormatsTest {
             String written = number.toPlainString();
 
             assertThat(yaml("a: " + written)).isEqualTo("{\"a\":" + written + "}");
-            assertThat(tree(ConfigType.CONFIG_TYPE_JSON, written).asText()).isEqualTo(written);
+            assertThat(tree(ConfigType.CONFIG_TYPE_JSON, written).asString()).isEqualTo(written);
         });
     }
 
@@ -205,7 +205,7 @@ class FormatsTest {
     void aByteOrderMarkAndAnyLineEndAreNoPartOfTheContent(String type, String content) {
         ConfigType format = ConfigType.valueOf("CONFIG_TYPE_" + type);
 
-        assertThat(tree(format, "\uFEFF" + content + "\r\n").get("max").asText())
+        assertThat(tree(format, "\uFEFF" + content + "\r\n").get("max").asString())
                 .isEqualTo("5");
         ContentParser.check(
                 ENTRY, ConfigType.CONFIG_TYPE_XML, ByteString.copyFromUtf8("\uFEFF<?xml version='1.0'?>\r\n<a/>"));

@@ -8,7 +8,6 @@ import static dev.store.server.testing.ConfigMessages.release;
 import static dev.store.server.testing.ConfigMessages.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -25,6 +24,7 @@ import dev.store.server.service.configuration.schema.JsonSchema;
 import dev.store.server.testing.SharesNode;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests small YAML content that aliases expand into a very large tree. */
 @SharesNode

@@ -3,8 +3,6 @@ package dev.store.server.service.configuration.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Tests placeholder substitution in each content format. */
 class PlaceholderResolverTest {
@@ -125,16 +125,16 @@ class PlaceholderResolverTest {
                             ConfigType.CONFIG_TYPE_PROPERTIES, "# ${g/s:v}\nv = <${g/s:v}>\nw=1")
                     .entrySet()) {
                 JsonNode tree = tree(content.getKey(), content.getValue());
-                assertThat(tree.get("v").asText()).as(content.getValue()).isEqualTo("<" + nasty + ">");
+                assertThat(tree.get("v").asString()).as(content.getValue()).isEqualTo("<" + nasty + ">");
                 assertThat(tree.size()).isEqualTo(2);
             }
             assertThat(tree(ConfigType.CONFIG_TYPE_YAML, "v: ${g/s:v}\nw: 1")
                             .get("v")
-                            .asText())
+                            .asString())
                     .isEqualTo(nasty);
             assertThat(tree(ConfigType.CONFIG_TYPE_PROPERTIES, "v=${g/s:v}")
                             .get("v")
-                            .asText())
+                            .asString())
                     .isEqualTo(nasty);
             ContentParser.check(
                     new EntryName("default", "g", "self"),
@@ -162,7 +162,7 @@ class PlaceholderResolverTest {
         assertThat(resolve(ConfigType.CONFIG_TYPE_YAML, "${g/y}\n")).isEqualTo("# all\na: [1]\nb:\n  c: 2\n");
         assertThat(tree(ConfigType.CONFIG_TYPE_YAML, "x:\n  ca: |\n    ${g/pem}\n  n: 1")
                         .at("/x/ca")
-                        .asText())
+                        .asString())
                 .isEqualTo("one\ntwo\n");
     }
 

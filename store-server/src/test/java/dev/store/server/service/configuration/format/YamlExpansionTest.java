@@ -3,10 +3,10 @@ package dev.store.server.service.configuration.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Small YAML content that could take a member's whole heap, or minutes of its CPU time. */
 class YamlExpansionTest {
@@ -24,9 +24,9 @@ class YamlExpansionTest {
         JsonNode tree = YamlContent.documents("- &a [!!binary " + "AAAA ".repeat(20) + "]\n- *a")
                 .get(0);
 
-        assertThat(tree.at("/1/0").asText())
+        assertThat(tree.at("/1/0").asString())
                 .hasSize(80)
-                .isSameAs(tree.at("/0/0").asText());
+                .isSameAs(tree.at("/0/0").asString());
     }
 
     @Test
@@ -45,7 +45,7 @@ class YamlExpansionTest {
         String zeros = "0".repeat(990) + "x";
 
         assertThat(YamlContent.documents(("- !x " + zeros + "\n").repeat(500)).get(0))
-                .extracting(JsonNode::textValue)
+                .extracting(JsonNode::stringValue)
                 .containsOnly(zeros);
     }
 }
