@@ -51,7 +51,7 @@ public final class TestingServer implements Closeable {
         this.port = port > 0 ? port : InstanceSpec.getRandomPort();
         // A longer name would push the transactions of testGreaterThan64kZNodes over ZooKeeper's limit of 1 MiB.
         chroot = CHROOTS.computeIfAbsent(
-                this.port, unused -> "/" + UUID.randomUUID().toString().substring(24));
+                this.port, _ -> "/" + UUID.randomUUID().toString().substring(24));
         createEmptyChroot();
         if (start) {
             start();

@@ -162,7 +162,7 @@ final class BackupCommand implements Callable<Integer> {
     private static StoreCommand.Result backup(LocalCluster cluster, String arguments) {
         Path output = cluster.directory().resolve("command");
         Node.deleteTree(output);
-        var unused = output.toFile().mkdir();
+        var _ = output.toFile().mkdir();
         StoreCommand store =
                 new StoreCommand(new Distribution(Checkout.find()), output, Map.of("JAVA_TOOL_OPTIONS", "-Xmx512m"));
         return store.shell(

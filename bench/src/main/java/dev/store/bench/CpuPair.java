@@ -48,6 +48,6 @@ final class CpuPair {
                 return;
             }
         }
-        var unused = Shell.run(command);
+        var _ = Shell.run(command);
     }
 }

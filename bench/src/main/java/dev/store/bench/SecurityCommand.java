@@ -137,7 +137,7 @@ final class SecurityCommand implements Callable<Integer> {
                 LoginRequest.newBuilder().setUser("bench").setPassword(PASSWORD).build();
         AtomicLong succeeded = new AtomicLong();
         Runnable logIn = () -> {
-            var unused =
+            var _ =
                     connections.request(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
         };
         Side with = new Side(SECURED + LOGINS, connections, cluster);
@@ -152,7 +152,7 @@ final class SecurityCommand implements Callable<Integer> {
 
     private void whileRepeating(Runnable logIn, Runnable work) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        var unused = timer.scheduleAtFixedRate(logIn, 0, TimeUnit.MINUTES.toMicros(1) / logins, TimeUnit.MICROSECONDS);
+        var _ = timer.scheduleAtFixedRate(logIn, 0, TimeUnit.MINUTES.toMicros(1) / logins, TimeUnit.MICROSECONDS);
         try {
             work.run();
         } finally {

@@ -50,7 +50,7 @@ final class XdsCommand implements Callable<Integer> {
                 fleet.changeUnsubscribed(warmUp);
                 double without = fleet.changeUnsubscribed(changes);
                 System.out.println(fleet.connect());
-                var unused = fleet.change(warmUp);
+                var _ = fleet.change(warmUp);
                 System.out.println(fleet.change(changes));
                 System.out.printf(
                         Locale.ROOT,

@@ -48,6 +48,7 @@ class DocumentedCommandsTest {
     }
 
     /** Returns the error in the words after {@code store}, or an empty string if they are valid. */
+    @SuppressWarnings("ReferenceEquality")
     private String problem(String words) {
         CommandLine command = root;
         // The words after -- or a pipe, and those in quotes, belong to another command.

@@ -20,7 +20,7 @@ final class ReachabilityProbe implements AutoCloseable {
     ReachabilityProbe(String side, Runnable request, SyncOptions options) {
         this.side = side;
         this.limit = options.resignAfter();
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 () -> send(request), 0, options.probeInterval().toMillis(), TimeUnit.MILLISECONDS);
     }
 

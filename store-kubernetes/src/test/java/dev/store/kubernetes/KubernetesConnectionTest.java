@@ -39,7 +39,7 @@ class KubernetesConnectionTest {
             try (KubernetesConnection connection = KubernetesConnection.open(options)) {
                 assertThat(connection.hasSilentWatch(Duration.ZERO)).isFalse();
                 CompletableFuture<WebSocket> opened = new CompletableFuture<>();
-                var unused = connection
+                var _ = connection
                         .client()
                         .getHttpClient()
                         .newWebSocketBuilder()

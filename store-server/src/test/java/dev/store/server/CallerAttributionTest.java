@@ -77,7 +77,7 @@ class CallerAttributionTest {
     @Test
     void aVersionRecordsItsPublisher() {
         ConfigKey key = ConfigKey.newBuilder().setGroup("g").setName("e").build();
-        var unused = ConfigGrpc.newBlockingStub(toFollower)
+        var _ = ConfigGrpc.newBlockingStub(toFollower)
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder().setKey(key).setContent(ByteString.copyFromUtf8("a")))
                         .build());
@@ -93,7 +93,7 @@ class CallerAttributionTest {
 
     @Test
     void anInstanceRecordsItsRegistrant() {
-        var unused = DiscoveryGrpc.newBlockingStub(toFollower)
+        var _ = DiscoveryGrpc.newBlockingStub(toFollower)
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService("s")
@@ -118,7 +118,7 @@ class CallerAttributionTest {
                         .setOwner("o")
                         .setTtlMs(60_000)
                         .build());
-        var unused = LocksGrpc.newBlockingStub(toLeader)
+        var _ = LocksGrpc.newBlockingStub(toLeader)
                 .proclaim(ProclaimRequest.newBuilder()
                         .setName("l")
                         .setToken(held.getToken())
@@ -143,7 +143,7 @@ class CallerAttributionTest {
         lines.start();
         log.addAppender(lines);
         try {
-            var unused = ClusterGrpc.newBlockingStub(toFollower)
+            var _ = ClusterGrpc.newBlockingStub(toFollower)
                     .transferLeadership(TransferLeadershipRequest.newBuilder()
                             .setName(cluster.leader().name())
                             .build());

@@ -189,7 +189,7 @@ class ClientCasesTest {
             if (instance.getPortsCount() == 0) {
                 instance.addPorts(Port.newBuilder().setNumber(80));
             }
-            var unused = discovery.register(RegisterRequest.newBuilder()
+            var _ = discovery.register(RegisterRequest.newBuilder()
                     .setNamespace(CLUSTER.namespace())
                     .setInstance(instance)
                     .build());
@@ -199,10 +199,10 @@ class ClientCasesTest {
                     .setNamespace(CLUSTER.namespace())
                     .setService("s");
             JsonFormat.parser().merge(given.get("service_policy").toString(), request.getPolicyBuilder());
-            var unused = discovery.setPolicy(request.build());
+            var _ = discovery.setPolicy(request.build());
         }
         for (JsonNode id : given.path("failing")) {
-            var unused = discovery.updateCheck(UpdateCheckRequest.newBuilder()
+            var _ = discovery.updateCheck(UpdateCheckRequest.newBuilder()
                     .setNamespace(CLUSTER.namespace())
                     .setRef(InstanceRef.newBuilder()
                             .setService("s")

@@ -18,7 +18,7 @@ class CloseFromCallbackTest extends OneNode {
 
     private enum Callback {
         ANSWER((client, close) -> {
-            var unused = client.kv().get("k").thenRun(close);
+            var _ = client.kv().get("k").thenRun(close);
         }),
         WATCH((client, close) -> client.watch().key("k").from(1).start(events -> close.run())),
         SERVICE((client, close) -> client.services().watch("s", update -> close.run())),
@@ -27,7 +27,7 @@ class CloseFromCallbackTest extends OneNode {
         LEADERSHIP((client, close) -> client.locks().lead("e", Bytes.EMPTY, lock -> close.run())),
         LOST_LEASE((client, close) -> {
             var lease = client.leases().open(Duration.ofSeconds(15)).join();
-            var unused = lease.lost().thenRun(close);
+            var _ = lease.lost().thenRun(close);
             client.leases().revoke(lease.id()).join();
         });
 

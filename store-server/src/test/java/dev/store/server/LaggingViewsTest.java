@@ -94,7 +94,7 @@ class LaggingViewsTest {
     }
 
     private static void publish(Channel channel, String namespace) {
-        var unused = ConfigGrpc.newBlockingStub(channel)
+        var _ = ConfigGrpc.newBlockingStub(channel)
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder()

@@ -1,5 +1,16 @@
 package dev.store.server;
 
+import static dev.store.server.KvRequests.bytes;
+import static dev.store.server.KvRequests.duplicate;
+import static dev.store.server.KvRequests.grant;
+import static dev.store.server.KvRequests.key;
+import static dev.store.server.KvRequests.largeTxn;
+import static dev.store.server.KvRequests.prefix;
+import static dev.store.server.KvRequests.put;
+import static dev.store.server.KvRequests.range;
+import static dev.store.server.KvRequests.span;
+import static dev.store.server.KvRequests.txn;
+import static dev.store.server.KvRequests.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -242,12 +253,16 @@ class OneNodeTest {
         call.execute();
     }
 
-    static Stream<Arguments> bad() {
+    static Stream<Arguments> tooLarge() {
         return Stream.of(
                 bad(ErrorCode.TOO_LARGE, "key: 4097 bytes", () -> node.kv().put(put(bytes(4097), value(1)))),
                 bad(ErrorCode.TOO_LARGE, "value: 1048577 bytes", () -> node.kv().put(put(key("v"), value(1048577)))),
                 bad(ErrorCode.TOO_LARGE, "request: ", () -> node.kv().txn(largeTxn())),
-                bad(ErrorCode.TOO_LARGE, "129", () -> node.kv().txn(txn(129))),
+                bad(ErrorCode.TOO_LARGE, "129", () -> node.kv().txn(txn(129))));
+    }
+
+    static Stream<Arguments> malformed() {
+        return Stream.of(
                 bad(ErrorCode.INVALID_ARGUMENT, "key: empty", () -> node.kv().put(put(ByteString.EMPTY, value(1)))),
                 bad(
                         ErrorCode.INVALID_ARGUMENT,
@@ -260,26 +275,7 @@ class OneNodeTest {
                 bad(
                         ErrorCode.INVALID_ARGUMENT,
                         "revision: -1",
-                        () -> node.kv()
-                                .get(GetRequest.newBuilder()
-                                        .setKey(key("k"))
-                                        .setRevision(-1)
-                                        .build())),
-                bad(
-                        ErrorCode.FUTURE_REVISION,
-                        "1000000",
-                        () -> node.kv()
-                                .get(GetRequest.newBuilder()
-                                        .setKey(key("k"))
-                                        .setRevision(1_000_000)
-                                        .build())),
-                bad(
-                        ErrorCode.FUTURE_REVISION,
-                        "1000000",
-                        () -> node.kv()
-                                .compact(CompactRequest.newBuilder()
-                                        .setRevision(1_000_000)
-                                        .build())),
+                        () -> getAt(-1)),
                 bad(
                         ErrorCode.INVALID_ARGUMENT,
                         "limit: 10001",
@@ -288,22 +284,6 @@ class OneNodeTest {
                         ErrorCode.INVALID_ARGUMENT,
                         "max_bytes: 4194305",
                         () -> node.kv().range(range(prefix("p"), r -> r.setMaxBytes(4_194_305)))),
-                bad(
-                        ErrorCode.LEASE_NOT_FOUND,
-                        "4711",
-                        () -> node.kv()
-                                .put(PutRequest.newBuilder()
-                                        .setPut(Put.newBuilder()
-                                                .setKey(key("k"))
-                                                .setLeaseId(4711))
-                                        .build())),
-                bad(
-                        ErrorCode.LEASE_NOT_FOUND,
-                        "4711",
-                        () -> node.leases()
-                                .timeToLive(LeaseTimeToLiveRequest.newBuilder()
-                                        .setLeaseId(4711)
-                                        .build())),
                 bad(
                         ErrorCode.INVALID_ARGUMENT,
                         "ttl_ms: 999",
@@ -322,6 +302,37 @@ class OneNodeTest {
                         () -> node.kv()
                                 .put(put(key("k"), value(1)).toBuilder()
                                         .setOperation(OperationId.newBuilder().setSequence(1))
+                                        .build())));
+    }
+
+    static Stream<Arguments> notFound() {
+        return Stream.of(
+                bad(
+                        ErrorCode.FUTURE_REVISION,
+                        "1000000",
+                        () -> getAt(1_000_000)),
+                bad(
+                        ErrorCode.FUTURE_REVISION,
+                        "1000000",
+                        () -> node.kv()
+                                .compact(CompactRequest.newBuilder()
+                                        .setRevision(1_000_000)
+                                        .build())),
+                bad(
+                        ErrorCode.LEASE_NOT_FOUND,
+                        "4711",
+                        () -> node.kv()
+                                .put(PutRequest.newBuilder()
+                                        .setPut(Put.newBuilder()
+                                                .setKey(key("k"))
+                                                .setLeaseId(4711))
+                                        .build())),
+                bad(
+                        ErrorCode.LEASE_NOT_FOUND,
+                        "4711",
+                        () -> node.leases()
+                                .timeToLive(LeaseTimeToLiveRequest.newBuilder()
+                                        .setLeaseId(4711)
                                         .build())),
                 bad(
                         ErrorCode.REVISION_NOT_REACHED,
@@ -335,7 +346,7 @@ class OneNodeTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @MethodSource("bad")
+    @MethodSource({"tooLarge", "malformed", "notFound"})
     void badInputIsRefusedByNameAndChangesNothing(ErrorCode code, String message, Executable call) {
         long before = node.revision();
 
@@ -424,6 +435,10 @@ class OneNodeTest {
         }
     };
 
+    private static void getAt(long revision) {
+ node.kv().get(GetRequest.newBuilder().setKey(key("k")).setRevision(revision).build());
+}
+
     private static StoreException failure(Executable call) {
         Throwable thrown = catchThrowableOfType(Throwable.class, call::execute);
         assertThat(thrown).as("refused").isNotNull();
@@ -436,74 +451,6 @@ class OneNodeTest {
 
     private static Arguments bad(ErrorCode code, String message, Executable call) {
         return Arguments.of(code, message, call);
-    }
-
-    private static PutRequest put(ByteString key, ByteString value) {
-        return PutRequest.newBuilder()
-                .setPut(Put.newBuilder().setKey(key).setValue(value))
-                .build();
-    }
-
-    private static LeaseGrantRequest grant(long ttlMs) {
-        return LeaseGrantRequest.newBuilder().setTtlMs(ttlMs).build();
-    }
-
-    private static TxnRequest txn(int puts) {
-        Txn.Builder txn = Txn.newBuilder();
-        for (int i = 0; i < puts; i++) {
-            txn.addThen(TxnOp.newBuilder().setPut(Put.newBuilder().setKey(key("txn/" + i))));
-        }
-        return TxnRequest.newBuilder().setTxn(txn).build();
-    }
-
-    private static TxnRequest largeTxn() {
-        Txn.Builder txn = Txn.newBuilder();
-        for (int i = 0; i < 2; i++) {
-            txn.addThen(TxnOp.newBuilder()
-                    .setPut(Put.newBuilder().setKey(key("txn/" + i)).setValue(value(Limits.REQUEST_BYTES / 2))));
-        }
-        return TxnRequest.newBuilder().setTxn(txn).build();
-    }
-
-    private static TxnRequest duplicate() {
-        TxnOp.Builder put = TxnOp.newBuilder().setPut(Put.newBuilder().setKey(key("twice")));
-        return TxnRequest.newBuilder()
-                .setTxn(Txn.newBuilder().addThen(put).addThen(put))
-                .build();
-    }
-
-    private static RangeRequest range(KeySelector keys) {
-        return range(keys, range -> {});
-    }
-
-    private static RangeRequest range(KeySelector keys, java.util.function.Consumer<Range.Builder> more) {
-        Range.Builder range = Range.newBuilder().setKeys(keys);
-        more.accept(range);
-        return RangeRequest.newBuilder().setRange(range).build();
-    }
-
-    private static KeySelector prefix(String prefix) {
-        return KeySelector.newBuilder().setPrefix(key(prefix)).build();
-    }
-
-    private static KeySelector span(String start, String end) {
-        return KeySelector.newBuilder()
-                .setSpan(KeySpan.newBuilder().setStart(key(start)).setEnd(key(end)))
-                .build();
-    }
-
-    private static ByteString key(String key) {
-        return ByteString.copyFromUtf8(key);
-    }
-
-    private static ByteString value(int size) {
-        return bytes(size);
-    }
-
-    private static ByteString bytes(int size) {
-        byte[] bytes = new byte[size];
-        java.util.Arrays.fill(bytes, (byte) 'x');
-        return ByteString.copyFrom(bytes);
     }
 
     @Test

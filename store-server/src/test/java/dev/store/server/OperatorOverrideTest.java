@@ -42,7 +42,7 @@ class OperatorOverrideTest {
     }
 
     private static void update(Node node, UpdateInstanceRequest.Builder change) {
-        var unused = node.discovery().updateInstance(change.build());
+        var _ = node.discovery().updateInstance(change.build());
     }
 
     private static Instance shown(String service) {
@@ -175,7 +175,7 @@ class OperatorOverrideTest {
                 node(0),
                 UpdateInstanceRequest.newBuilder().setRef(ref("gone", "h", "i")).setDraining(true));
         application("store", "gone", node(0), false);
-        var unused = node(0).discovery()
+        var _ = node(0).discovery()
                 .forgetService(
                         ForgetServiceRequest.newBuilder().setService("gone").build());
         application("store", "gone", node(1), true);

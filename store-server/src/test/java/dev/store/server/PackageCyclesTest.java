@@ -42,7 +42,7 @@ class PackageCyclesTest {
         try (Stream<Path> files = Files.walk(ROOT)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = ROOT.relativize(file.getParent()).toString().replace('/', '.');
-                Set<String> used = imports.computeIfAbsent(name, unused -> new TreeSet<>());
+                Set<String> used = imports.computeIfAbsent(name, _ -> new TreeSet<>());
                 IMPORT.matcher(Files.readString(file)).results().forEach(match -> used.add(match.group(1)));
                 used.remove(name);
             }

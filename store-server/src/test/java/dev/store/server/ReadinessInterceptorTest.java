@@ -113,7 +113,7 @@ class ReadinessInterceptorTest {
     private static <Q, A> void call(
             ReadinessInterceptor interceptor, MethodDescriptor<Q, A> method, List<String> admitted) {
         ServerCall<Q, A> call = new NoopServerCall<>(method);
-        var unused = interceptor.interceptCall(call, new Metadata(), (passed, headers) -> {
+        var _ = interceptor.interceptCall(call, new Metadata(), (passed, headers) -> {
             admitted.add(passed.getMethodDescriptor().getFullMethodName());
             return new ServerCall.Listener<>() {};
         });

@@ -227,7 +227,7 @@ class RestoreUnderClientsTest {
                         .ttl(Duration.ofSeconds(5)))
                 .join();
         Set<Integer> sizes = ConcurrentHashMap.newKeySet();
-        try (ServiceWatch unused = app.services()
+        try (ServiceWatch _ = app.services()
                 .watch("pay", update -> sizes.add(update.state().instances().size()))) {
             TestCluster.await("both instances", () -> sizes.contains(2));
 

@@ -113,7 +113,7 @@ public final class EmbeddedStore implements AutoCloseable {
         flags.put("node.shutdown-timeout", "2s");
         Path masterKey = directory.resolve("master.key");
         try {
-            var unused = MasterKeyFile.add(masterKey);
+            var _ = MasterKeyFile.add(masterKey);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the master key of the embedded Store in " + directory, e);
         }

@@ -24,7 +24,7 @@ final class IsolatedNode {
     }
 
     void start() {
-        var unused = join(submit("start"));
+        var _ = join(submit("start"));
     }
 
     void stop() {
@@ -40,7 +40,7 @@ final class IsolatedNode {
                 .exceptionally(failure -> null)
                 .join();
         for (int i = 0; i < nodes.size(); i++) {
-            var unused = nodes.get(i).join(stops.get(i));
+            var _ = nodes.get(i).join(stops.get(i));
         }
     }
 

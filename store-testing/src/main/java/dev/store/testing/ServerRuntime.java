@@ -38,7 +38,7 @@ final class ServerRuntime {
         }
         loader = new URLClassLoader("store-server", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         // The search opens every jar, and an open jar stays readable after its file has been deleted.
-        var unused = loader.getResource("no-such-resource");
+        var _ = loader.getResource("no-such-resource");
     }
 
     static synchronized ServerRuntime get() {

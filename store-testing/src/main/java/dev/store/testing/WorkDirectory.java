@@ -37,7 +37,7 @@ final class WorkDirectory implements AutoCloseable {
         // The file gets its name only when it is locked, so that another JVM never finds it unlocked.
         Path pending = path.resolve(LOCK + ".new");
         FileChannel lock = FileChannel.open(pending, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        var unused = lock.lock();
+        var _ = lock.lock();
         Files.move(pending, path.resolve(LOCK));
         try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path other : others) {

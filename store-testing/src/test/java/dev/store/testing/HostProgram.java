@@ -25,7 +25,7 @@ final class HostProgram {
         Thread.UncaughtExceptionHandler handler = (thread, failure) -> failure.printStackTrace();
         Thread.setDefaultUncaughtExceptionHandler(handler);
         // The JDK sets user.timezone on first use.
-        var unused = java.time.ZoneId.systemDefault();
+        var _ = java.time.ZoneId.systemDefault();
         Map<Object, Object> properties = Map.copyOf(System.getProperties());
         Handler[] logHandlers = Logger.getLogger("").getHandlers();
         long start = System.nanoTime();

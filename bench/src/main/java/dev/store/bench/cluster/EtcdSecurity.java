@@ -83,11 +83,11 @@ final class EtcdSecurity {
             AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
             addUser(auth, ROOT);
             addUser(auth, APPLICATION);
-            var unused = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+            var _ = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                     .setName(APPLICATION)
                     .setPerm(permission)
                     .build());
-            var unusedToo = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+            var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
             administrator = new ClientCredentials(administrator.caBundle(), null, null, logIn(auth, ROOT));
             applicationToken = logIn(auth, APPLICATION);
         } finally {
@@ -97,13 +97,13 @@ final class EtcdSecurity {
 
     /** Adds a user with a role of the same name. */
     private void addUser(AuthGrpc.AuthBlockingStub auth, String name) {
-        var unusedRole =
+        var _ =
                 auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
-        var unusedUser = auth.userAdd(AuthUserAddRequest.newBuilder()
+        var _ = auth.userAdd(AuthUserAddRequest.newBuilder()
                 .setName(name)
                 .setPassword(password)
                 .build());
-        var unusedGrant = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+        var _ = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser(name)
                 .setRole(name)
                 .build());

@@ -22,8 +22,8 @@ final class SummaryTable {
 
     /** Adds a result. The n-th results of all systems in a row are compared with each other. */
     void add(String row, SystemUnderTest system, double value) {
-        rows.computeIfAbsent(row, unused -> new EnumMap<>(SystemUnderTest.class))
-                .computeIfAbsent(system, unused -> new ArrayList<>())
+        rows.computeIfAbsent(row, _ -> new EnumMap<>(SystemUnderTest.class))
+                .computeIfAbsent(system, _ -> new ArrayList<>())
                 .add(value);
     }
 

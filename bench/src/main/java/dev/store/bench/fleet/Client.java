@@ -301,7 +301,7 @@ final class Client implements Call.Factory {
                     endOutageWait();
                     onFailure.accept(error);
                 });
-        var unused = ended.thenRun(timeout(CALL_TIMEOUT, call::timeOut));
+        var _ = ended.thenRun(timeout(CALL_TIMEOUT, call::timeOut));
         call.send(request);
     }
 
@@ -321,7 +321,7 @@ final class Client implements Call.Factory {
         }
         HttpConnection connection = member.http;
         Runnable cancelTimeout = timeout(CALL_TIMEOUT, () -> connection.close("the member did not respond in time"));
-        var unused = connection.send(request).whenComplete((found, failure) -> {
+        var _ = connection.send(request).whenComplete((found, failure) -> {
             cancelTimeout.run();
             if (failure != null || member.http != connection) {
                 connection.close("no longer used");

@@ -150,7 +150,7 @@ abstract class Connection {
         closed = true;
         release.run();
         if (channel != null && channel.isOpen()) {
-            var unused = channel().close();
+            var _ = channel().close();
         }
         onClosed(new StoreException(hasCarriedCalls() ? ErrorCode.CONNECTION_LOST : ErrorCode.UNREACHABLE, reason));
     }

@@ -56,7 +56,7 @@ final class HttpConnection extends Connection {
             if (token != null) {
                 message.headers().set("authorization", "Bearer " + token);
             }
-            var unused = channel().write(message);
+            var _ = channel().write(message);
         });
         return response;
     }

@@ -71,7 +71,7 @@ final class ClosedLoop implements LoadLoop {
             timings.failed(code);
             inFlight.decrementAndGet();
             if (!stopped) {
-                var unused = timer.schedule(this::next, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = timer.schedule(this::next, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -85,7 +85,7 @@ public final class HttpClients implements AutoCloseable {
     /** Returns an operation that sends a GET request for a path. */
     public Operation get(String path) {
         return (client, done) -> {
-            var unused = send(client, "GET", path, "").whenComplete((response, failure) -> {
+            var _ = send(client, "GET", path, "").whenComplete((response, failure) -> {
                 if (failure == null && response.status() == 200) {
                     done.succeeded();
                 } else {

@@ -63,12 +63,12 @@ final class LinkedRegions implements AutoCloseable {
     void link() {
         RegionLink.Builder link = RegionLink.newBuilder().setRegion(sourceName);
         proxies.forEach(proxy -> link.addEndpoints(proxy.endpoint()));
-        var unused = regions().setLink(SetLinkRequest.newBuilder().setLink(link).build());
+        var _ = regions().setLink(SetLinkRequest.newBuilder().setLink(link).build());
     }
 
     /** Imports services and a group, and waits for their copy. */
     void copy(RegionSelection selection) {
-        var unused = regions()
+        var _ = regions()
                 .import_(RegionImportRequest.newBuilder()
                         .setRegion(sourceName)
                         .setSelection(selection)
@@ -92,12 +92,12 @@ final class LinkedRegions implements AutoCloseable {
 
     /** Removes the link, which imports only this selection. */
     void unlink(RegionSelection selection) {
-        var unusedDetached = regions()
+        var _ = regions()
                 .detach(RegionDetachRequest.newBuilder()
                         .setRegion(sourceName)
                         .setSelection(selection)
                         .build());
-        var unusedRemoved = regions()
+        var _ = regions()
                 .removeLink(RemoveLinkRequest.newBuilder().setRegion(sourceName).build());
     }
 

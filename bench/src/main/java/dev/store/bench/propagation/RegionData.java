@@ -67,7 +67,7 @@ final class RegionData implements AutoCloseable {
                         .toArray(CompletableFuture[]::new)));
         // The first heartbeat of an instance is written to the log.
         sendHeartbeats();
-        var unused = timer.scheduleAtFixedRate(this::sendHeartbeats, 5, 5, TimeUnit.SECONDS);
+        var _ = timer.scheduleAtFixedRate(this::sendHeartbeats, 5, 5, TimeUnit.SECONDS);
     }
 
     private static InstanceRef ref(int number) {

@@ -40,7 +40,7 @@ public final class EndpointWriter {
         Semaphore room = new Semaphore(MAX_IN_FLIGHT);
         for (int i = 0; i < endpoints; i++) {
             room.acquire();
-            var unused = register(service(i % services), i, 80).whenComplete((done, failure) -> room.release());
+            var _ = register(service(i % services), i, 80).whenComplete((done, failure) -> room.release());
         }
         room.acquire(MAX_IN_FLIGHT);
     }
@@ -66,7 +66,7 @@ public final class EndpointWriter {
     long put() {
         long start = System.nanoTime();
         ByteString key = ByteString.copyFromUtf8("bench");
-        var unused = writers.request(
+        var _ = writers.request(
                         0,
                         KVGrpc.getPutMethod(),
                         PutRequest.newBuilder()

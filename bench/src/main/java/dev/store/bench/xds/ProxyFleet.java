@@ -111,7 +111,7 @@ public final class ProxyFleet implements AutoCloseable {
                     .count();
             ChangeTracker next = new ChangeTracker(service, subscribers, times);
             change = next;
-            var unused = registrar.register(service, endpoint, nextPort()).join();
+            var _ = registrar.register(service, endpoint, nextPort()).join();
             next.delivered().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
         change = null;
@@ -141,7 +141,7 @@ public final class ProxyFleet implements AutoCloseable {
     public double changeUnsubscribed(int changes) {
         ProcessStats before = ProcessStats.of(List.of(process));
         for (int i = 0; i < changes; i++) {
-            var unused = registrar.register("unfollowed", 0, nextPort()).join();
+            var _ = registrar.register("unfollowed", 0, nextPort()).join();
         }
         return ProcessStats.of(List.of(process)).since(before).cpuMicros() / 1e3 / changes;
     }

@@ -118,14 +118,14 @@ final class IdleSession {
                 })
                 .connect(servers.get((number + step * attempts++) % servers.size()))
                 .channel();
-        var unused = channel.closeFuture().addListener(closed -> reconnectLater());
+        var _ = channel.closeFuture().addListener(closed -> reconnectLater());
     }
 
     private void reconnectLater() {
         if (state != State.EXPIRED && !bootstrap.config().group().isShuttingDown()) {
             state = State.CONNECTING;
             int pause = ThreadLocalRandom.current().nextInt(MAX_RECONNECT_PAUSE_MILLIS);
-            var unused = bootstrap.config().group().schedule(this::connect, pause, TimeUnit.MILLISECONDS);
+            var _ = bootstrap.config().group().schedule(this::connect, pause, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -164,7 +164,7 @@ final class IdleSession {
         private void onHandshake(ChannelHandlerContext context, ConnectResponse response) throws IOException {
             if (response.getTimeOut() <= 0) {
                 become(State.EXPIRED);
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             established = true;
@@ -227,14 +227,14 @@ final class IdleSession {
                 if (idle.state() == IdleState.WRITER_IDLE && established) {
                     send(context, new RequestHeader(ClientCnxn.PING_XID, ZooDefs.OpCode.ping));
                 } else {
-                    var unused = context.close();
+                    var _ = context.close();
                 }
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
 
         private void send(ChannelHandlerContext context, Record... records) throws IOException {
@@ -243,7 +243,7 @@ final class IdleSession {
             for (Record record : records) {
                 record.serialize(output, "");
             }
-            var unused = context.writeAndFlush(frame.setInt(0, frame.readableBytes() - Integer.BYTES));
+            var _ = context.writeAndFlush(frame.setInt(0, frame.readableBytes() - Integer.BYTES));
         }
     }
 }

@@ -180,7 +180,7 @@ class ConfigImportTest {
             for (Path file : walk.sorted(Comparator.reverseOrder()).toList()) {
                 // Earlier releases wrote no marker, and no directory without entries.
                 if (!file.toString().endsWith(".config")) {
-                    boolean unused = file.toFile().delete();
+                    boolean _ = file.toFile().delete();
                 }
             }
         }

@@ -56,7 +56,7 @@ public final class ExpiryBoundChecker {
         for (Operation call : calls) {
             long term = call.number(LEADER_TERM);
             if (term >= 0 && call.result() instanceof Long revision) {
-                terms.computeIfAbsent(term, unused -> new ArrayList<>())
+                terms.computeIfAbsent(term, _ -> new ArrayList<>())
                         .add(new Write(term, call.begin().time(), end(call), revision));
                 lastProbedRevision = Math.max(lastProbedRevision, revision);
             }

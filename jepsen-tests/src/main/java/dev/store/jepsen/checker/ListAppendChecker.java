@@ -159,7 +159,7 @@ public final class ListAppendChecker {
             });
             if (!cycle(graph, "", EnumSet.noneOf(DependencyGraph.Kind.class))) {
                 realTime(graph);
-                boolean unused = cycle(graph, " with real time", EnumSet.of(RT));
+                boolean _ = cycle(graph, " with real time", EnumSet.of(RT));
             }
         }
 

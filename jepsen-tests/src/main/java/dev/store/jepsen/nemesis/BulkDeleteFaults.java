@@ -87,7 +87,7 @@ final class BulkDeleteFaults {
         // Keep the lease alive: when other workloads are running, the puts take longer than its TTL.
         try (StableEndpoints endpoints = new StableEndpoints(context.cluster().nodes());
                 StoreClient owner = endpoints.client().build()) {
-            var unused = owner.leases().keepAlive(lease);
+            var _ = owner.leases().keepAlive(lease);
             put(context, Limits.LEASE_KEYS, lease);
         }
         Await.until(

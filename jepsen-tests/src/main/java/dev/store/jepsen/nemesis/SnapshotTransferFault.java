@@ -53,7 +53,7 @@ final class SnapshotTransferFault {
                 .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value))
                 .build();
         try {
-            var unused = leader.client().kv(CALL).put(request);
+            var _ = leader.client().kv(CALL).put(request);
         } catch (StatusRuntimeException e) {
             // These writes only fill the log, so failures do not matter.
         }

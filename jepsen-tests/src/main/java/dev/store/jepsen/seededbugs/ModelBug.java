@@ -20,7 +20,7 @@ enum ModelBug {
             "locks",
             api(
                     "locks/LockAcquisition",
-                    "call.cancel(false);\n            var unused = entry.leave();",
+                    "call.cancel(false);\n            var _ = entry.leave();",
                     "entry.gone();\n            call.cancel(false);"),
             api(
                     "locks/LockAcquisition",
@@ -49,7 +49,7 @@ enum ModelBug {
             "barriers",
             api(
                     "locks/Barrier",
-                    "entered.whenAbandoned(() -> {\n            call.cancel(false);\n            var unused = entry.leave();\n        });",
+                    "entered.whenAbandoned(() -> {\n            call.cancel(false);\n            var _ = entry.leave();\n        });",
                     ""),
             api(
                     "locks/Barrier",

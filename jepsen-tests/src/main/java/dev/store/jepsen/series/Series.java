@@ -100,7 +100,7 @@ public final class Series {
             Path place = place(cells.get(i));
             HtmlReport.Section section = HtmlReport.Section.of(done.get(i), place);
             sections.add(section);
-            String unused = HtmlReport.write(List.of(section), place);
+            String _ = HtmlReport.write(List.of(section), place);
         }
         out.println(write());
     }

@@ -59,7 +59,7 @@ final class AbandonedRequests {
 
     private static void deregister(RegisteredInstance instance) {
         // Even if the request fails during an outage, the instance's heartbeats stop.
-        Optional<Boolean> unused = Cancellations.resultOf(instance.deregister());
+        Optional<Boolean> _ = Cancellations.resultOf(instance.deregister());
     }
 
     /** Enters a barrier, and either leaves it after it opens or abandons the wait. */
@@ -69,7 +69,7 @@ final class AbandonedRequests {
         if (Cancellations.maybeAbandon(2, entered, mine)
                 .handle((done, failure) -> failure == null)
                 .join()) {
-            Optional<Boolean> unused = Cancellations.resultOf(
+            Optional<Boolean> _ = Cancellations.resultOf(
                     barrier.leave().orTimeout(5, TimeUnit.SECONDS).thenApply(done -> true));
         }
     }

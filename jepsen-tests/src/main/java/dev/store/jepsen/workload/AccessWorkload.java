@@ -62,7 +62,7 @@ public final class AccessWorkload extends AbstractWorkload {
     @Override
     public void prepare() {
         retryUntilDone(access -> {
-            var unused = access.changeUser(ChangeUserRequest.newBuilder()
+            var _ = access.changeUser(ChangeUserRequest.newBuilder()
                     .setName("anonymous")
                     .setCreate(true)
                     .addAddRoles("administrator")
@@ -70,13 +70,13 @@ public final class AccessWorkload extends AbstractWorkload {
         });
         // Enforcing access control requires an administrator other than the anonymous user.
         retryUntilDone(access -> {
-            var unused = access.createToken(CreateTokenRequest.newBuilder()
+            var _ = access.createToken(CreateTokenRequest.newBuilder()
                     .setName(name + "-administrator")
                     .addRoles("administrator")
                     .build());
         });
         retryUntilDone(access -> {
-            var unused = access.changeRole(ChangeRoleRequest.newBuilder()
+            var _ = access.changeRole(ChangeRoleRequest.newBuilder()
                     .setName(name)
                     .setCreate(true)
                     .addAddGrants(grant)
@@ -88,7 +88,7 @@ public final class AccessWorkload extends AbstractWorkload {
                         .build())
                 .getSecret());
         retryUntilDone(access -> {
-            var unused = access.setAccessMode(SetAccessModeRequest.newBuilder()
+            var _ = access.setAccessMode(SetAccessModeRequest.newBuilder()
                     .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                     .build());
         });
@@ -132,7 +132,7 @@ public final class AccessWorkload extends AbstractWorkload {
     private void allow(RandomNodeClient caller, boolean allowed) {
         ChangeRoleRequest.Builder change = ChangeRoleRequest.newBuilder().setName(name);
         ChangeRoleRequest request = (allowed ? change.addAddGrants(grant) : change.addRemoveGrants(grant)).build();
-        var unused = caller.write(
+        var _ = caller.write(
                 ALLOW,
                 allowed,
                 Map.of("key", name),
@@ -152,7 +152,7 @@ public final class AccessWorkload extends AbstractWorkload {
                             .setKey(RandomNodeClient.bytes(name + "/" + mine.nextInt(100)))
                             .setValue(RandomNodeClient.bytes(value)))
                     .build();
-            var unused = caller.write(
+            var _ = caller.write(
                     WRITE,
                     value,
                     Map.of("key", name),

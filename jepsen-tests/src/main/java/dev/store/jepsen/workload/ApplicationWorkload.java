@@ -139,13 +139,13 @@ public final class ApplicationWorkload extends AbstractWorkload {
     private void turn(SimulatedApplication application, OperationRecorder calls, Random mine) {
         int what = mine.nextInt(100);
         if (what < 5) {
-            Optional<List<Object>> unused = read(application, calls);
+            Optional<List<Object>> _ = read(application, calls);
         } else if (what < 20) {
-            Optional<Published> unused = publish(application, calls);
+            Optional<Published> _ = publish(application, calls);
         } else if (what < 22) {
-            boolean unused = register(application, calls);
+            boolean _ = register(application, calls);
         } else {
-            Optional<PutAnswer> unused = add(application, calls);
+            Optional<PutAnswer> _ = add(application, calls);
         }
     }
 
@@ -227,7 +227,7 @@ public final class ApplicationWorkload extends AbstractWorkload {
         int looks = mine.nextInt(8);
         for (int i = 0; i < looks && !held.lost().isDone(); i++) {
             Await.sleep(Duration.ofMillis(250));
-            Optional<Boolean> unused = calls.call(
+            Optional<Boolean> _ = calls.call(
                     "verify",
                     held.token(),
                     key,
@@ -237,7 +237,7 @@ public final class ApplicationWorkload extends AbstractWorkload {
         if (held.lost().isDone()) {
             calls.note("lost-lock", held.token(), key);
         }
-        Optional<Long> unused = calls.call(
+        Optional<Long> _ = calls.call(
                 "unlock",
                 held.token(),
                 key,

@@ -101,14 +101,14 @@ public final class ConfigWorkload extends AbstractWorkload {
         UnaryOperator<CompletableFuture<Published>> maybeAbandon = asked -> Cancellations.maybeAbandon(8, asked, mine);
         if (known > 2 && mine.nextInt(5) == 0) {
             long back = Math.max(1, known - mine.nextInt(5) - 1);
-            Optional<Published> unused = calls.call(
+            Optional<Published> _ = calls.call(
                     "roll-back",
                     back,
                     Map.of("key", name(entry)),
                     () -> maybeAbandon.apply(store.config().rollback(name(entry), back, "")),
                     published -> toCompletion(entry, published));
         } else {
-            Optional<Published> unused = publish(store, calls, entry, maybeAbandon);
+            Optional<Published> _ = publish(store, calls, entry, maybeAbandon);
         }
     }
 

@@ -66,7 +66,7 @@ final class CopiedEntries {
 
     void start(ClientThreads threads, Random random) {
         OperationRecorder reads = new OperationRecorder(recorder);
-        var unused = copy.config().follow().group("shared").group("more").start(new Subscriber());
+        var _ = copy.config().follow().group("shared").group("more").start(new Subscriber());
         threads.start("home-writer", 1, Duration.ofMillis(50), random, mine -> () -> change(mine));
         threads.start("copy-reader", 1, Duration.ofMillis(50), random, mine -> () -> read(reads));
     }
@@ -96,9 +96,9 @@ final class CopiedEntries {
         if (choice == 0) {
             startCanary(ENTRIES.get(0));
         } else if (choice < 4) {
-            var unused = Cancellations.resultOf(home.config().abortGray(ENTRIES.get(0)));
+            var _ = Cancellations.resultOf(home.config().abortGray(ENTRIES.get(0)));
         } else {
-            var unused = write(random);
+            var _ = write(random);
         }
     }
 

@@ -126,7 +126,7 @@ final class CuratorOwner implements AutoCloseable {
         }
         long token = granted.getAsLong();
         Map<String, Object> key = Map.of("key", name);
-        var unused = suspended.thenRun(() -> new OperationRecorder(recorder).note("lost-lock", token, key));
+        var _ = suspended.thenRun(() -> new OperationRecorder(recorder).note("lost-lock", token, key));
         boolean abandoned = work(name, mutex.path(), token, hold);
         if (!abandoned) {
             worker.invoke("unlock", token, key);

@@ -139,9 +139,9 @@ final class FailoverCallers {
     private void changeHome(Random random) {
         int id = 2 + random.nextInt(6);
         if (random.nextBoolean()) {
-            var unused = Cancellations.resultOf(home.services().register(instance(STEADY, REMOTE, id)));
+            var _ = Cancellations.resultOf(home.services().register(instance(STEADY, REMOTE, id)));
         } else {
-            var unused = Cancellations.resultOf(home.services().deregister(STEADY, NODE, "i" + id));
+            var _ = Cancellations.resultOf(home.services().deregister(STEADY, NODE, "i" + id));
         }
     }
 

@@ -61,7 +61,7 @@ public final class IdleClients implements AutoCloseable {
         if (!all.isEmpty()) {
             writers.start("population", 1, EVERY, random, mine -> () -> {
                 IdleClient one = all.get(mine.nextInt(all.size()));
-                boolean unused = change(one, nodes.get(mine.nextInt(nodes.size())));
+                boolean _ = change(one, nodes.get(mine.nextInt(nodes.size())));
             });
         }
     }
@@ -149,7 +149,7 @@ public final class IdleClients implements AutoCloseable {
         private synchronized void reconnect(int connection) {
             if (!closed && connection == connections) {
                 connections++;
-                var unused = connectors.schedule(this::connect, RETRY_MS, TimeUnit.MILLISECONDS);
+                var _ = connectors.schedule(this::connect, RETRY_MS, TimeUnit.MILLISECONDS);
             }
         }
 

@@ -76,7 +76,7 @@ final class LockOwner implements AutoCloseable {
             return;
         }
         HeldLock held = granted.get();
-        var unused = held.lost().thenAccept(cause -> lost(held));
+        var _ = held.lost().thenAccept(cause -> lost(held));
         mark(name, held.leaseId());
         boolean dies = mine.nextInt(20) == 0;
         if (dies) {
@@ -91,7 +91,7 @@ final class LockOwner implements AutoCloseable {
             Await.sleep(Duration.ofMillis(mine.nextInt(200)));
         }
         if (!dies) {
-            Optional<Long> unusedToo = calls.call(
+            Optional<Long> _ = calls.call(
                     "unlock",
                     held.token(),
                     key,
@@ -122,7 +122,7 @@ final class LockOwner implements AutoCloseable {
 
     private CompletableFuture<HeldLock> lockAndRevoke(LockSpec spec, StoreClient revoker) {
         CompletableFuture<HeldLock> request = store.locks().lock(spec.ttl(TTL).atMost(WAIT));
-        var unused = revoker.leases().revoke(marked);
+        var _ = revoker.leases().revoke(marked);
         return request;
     }
 
@@ -182,7 +182,7 @@ final class LockOwner implements AutoCloseable {
         Await.sleep(Duration.ofMillis(mine.nextInt(dies ? (int) (2 * TTL.toMillis()) : 60)));
         count.ifPresent(seen -> {
             Bytes value = Bytes.of(held.token() + ":" + (seen + 1));
-            var unused = calls.call(
+            var _ = calls.call(
                     "guarded",
                     List.of(held.token(), seen + 1),
                     Map.of("key", counter),
@@ -190,7 +190,7 @@ final class LockOwner implements AutoCloseable {
                     response -> RandomNodeClient.Completion.at(null, response.revision()));
         });
         if (outside >= 0) {
-            var unused = calls.call(
+            var _ = calls.call(
                     "resource",
                     List.of(held.token(), outside + 1),
                     Map.of("key", name),

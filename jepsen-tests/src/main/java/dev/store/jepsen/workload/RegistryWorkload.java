@@ -118,7 +118,7 @@ public final class RegistryWorkload extends AbstractWorkload {
         observer.invoke("lease-gone", null, facts);
         Await.until(Await.TIMEOUT, "the expiry of instance " + id, () -> !passes(store(mine), service));
         observer.ok(null, Map.of());
-        Optional<Boolean> unused = calls.call(
+        Optional<Boolean> _ = calls.call(
                 "deregister",
                 null,
                 Map.of(),

@@ -59,13 +59,13 @@ final class ServiceSubscribers {
         String service = name(mine.nextInt(1 + mine.nextInt(SERVICES)));
         String id = "w" + mine.nextInt(INSTANCES);
         if (mine.nextInt(3) == 0) {
-            var unused = Cancellations.resultOf(writer.services().deregister(service, "machine", id));
+            var _ = Cancellations.resultOf(writer.services().deregister(service, "machine", id));
         } else {
             Registration registration = Registration.of(service, "machine", id)
                     .address("10.0.0.1")
                     .weight(1 + mine.nextInt(1_000))
                     .persistent();
-            var unused = Cancellations.resultOf(writer.services().register(registration));
+            var _ = Cancellations.resultOf(writer.services().register(registration));
         }
     }
 

@@ -120,7 +120,7 @@ final class SimulatedApplication implements AutoCloseable {
     }
 
     private void watch() {
-        var unused = store.watch()
+        var _ = store.watch()
                 .prefix(PREFIX)
                 .snapshot()
                 .resnapshotWhenCompacted()

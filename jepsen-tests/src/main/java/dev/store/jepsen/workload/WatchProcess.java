@@ -210,7 +210,7 @@ public final class WatchProcess implements AutoCloseable {
 
     private synchronized void reconnect() {
         if (!closed && ended == null) {
-            CompletableFuture<Void> unused = CompletableFuture.runAsync(
+            CompletableFuture<Void> _ = CompletableFuture.runAsync(
                     this::connect, CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS));
         }
     }

@@ -42,7 +42,7 @@ class SkipLogEntryIT {
         try (Cluster cluster = Cluster.start(new ClusterSpec(3, Map.of(), false, false, false, false, patches, null))) {
             try (StoreClient client = connect(cluster)) {
                 client.kv().put("before", "v").join();
-                var unused = client.kv().put("poison", "v");
+                var _ = client.kv().put("poison", "v");
                 Node first = Await.value(
                         Await.TIMEOUT,
                         "the exit of a member",

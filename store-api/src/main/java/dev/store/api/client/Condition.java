@@ -107,7 +107,7 @@ public final class Condition {
 
     @Override
     public int hashCode() {
-        return Objects.hash(compare);
+        return compare.hashCode();
     }
 
     @Override

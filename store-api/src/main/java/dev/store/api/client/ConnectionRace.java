@@ -214,6 +214,7 @@ final class ConnectionRace extends LoadBalancer {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void changed(Subchannel dial, SocketAddress address, ConnectivityStateInfo info) {
             ConnectivityState state = info.getState();
             if (state == ConnectivityState.SHUTDOWN) {
@@ -250,6 +251,7 @@ final class ConnectionRace extends LoadBalancer {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality")
         void keepOnly(@Nullable Subchannel kept) {
             decided = true;
             cancelTimer();

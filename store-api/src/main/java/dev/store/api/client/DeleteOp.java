@@ -42,7 +42,7 @@ public final class DeleteOp implements Op {
 
     @Override
     public int hashCode() {
-        return Objects.hash(delete);
+        return delete.hashCode();
     }
 
     @Override

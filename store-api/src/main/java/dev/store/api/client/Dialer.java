@@ -112,7 +112,7 @@ final class Dialer {
 
     /** The target of a channel that uses this dialer. */
     String target() {
-        var unused = BY_ID.get(id, () -> this);
+        var _ = BY_ID.get(id, () -> this);
         return SCHEME + ":///" + id;
     }
 

@@ -218,7 +218,7 @@ final class Endpoint {
         boolean recent =
                 used.ageNanos() < CONNECTING_NANOS || channelFactory.coldStart().isActive();
         if (!recent || used.getState(false) != ConnectivityState.CONNECTING) {
-            var unused = discard(used);
+            var _ = discard(used);
         }
         penalize(ErrorCode.DEADLINE_EXCEEDED);
     }
@@ -304,7 +304,7 @@ final class Endpoint {
             testsSuccessor = true;
             successor = open();
         }
-        var unused = ReadinessProbe.ask(successor, SUCCESSOR_TIMEOUT_NANOS).thenAccept(health -> {
+        var _ = ReadinessProbe.ask(successor, SUCCESSOR_TIMEOUT_NANOS).thenAccept(health -> {
             boolean better = why == Move.RENEWED
                     ? health == Health.READY || health == Health.UNKNOWN
                     : health == Health.READY && failures > 0;

@@ -102,7 +102,7 @@ public final class Keys {
 
     @Override
     public int hashCode() {
-        return Objects.hash(selector);
+        return selector.hashCode();
     }
 
     @Override

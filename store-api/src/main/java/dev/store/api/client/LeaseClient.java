@@ -67,11 +67,11 @@ public final class LeaseClient {
      */
     public CompletableFuture<Lease> open(Duration ttl) {
         CompletableFuture<Lease> result = new CompletableFuture<>();
-        var unused = grantAndKeep(ttl).whenComplete((lease, failure) -> {
+        var _ = grantAndKeep(ttl).whenComplete((lease, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!result.complete(lease)) {
-                var unusedToo = lease.revoke();
+                var _ = lease.revoke();
             }
         });
         return result;
@@ -100,7 +100,7 @@ public final class LeaseClient {
         RenewedLease lease = new RenewedLease(scope, id);
         scope.context.keepAlives().add(lease);
         CompletableFuture<Lease> result = lease.first().copy();
-        var unused = result.whenComplete((kept, failure) -> {
+        var _ = result.whenComplete((kept, failure) -> {
             if (failure != null) {
                 lease.letGo();
             }

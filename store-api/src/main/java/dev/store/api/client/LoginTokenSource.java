@@ -72,7 +72,7 @@ final class LoginTokenSource implements TokenSource {
             taker.failed(no);
         }
         if (begins) {
-            var unused = exchange.get().whenComplete(this::onResponse);
+            var _ = exchange.get().whenComplete(this::onResponse);
         }
     }
 

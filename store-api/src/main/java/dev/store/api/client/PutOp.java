@@ -68,7 +68,7 @@ public final class PutOp implements Op {
 
     @Override
     public int hashCode() {
-        return Objects.hash(put);
+        return put.hashCode();
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class RangeOp implements Op {
 
     @Override
     public int hashCode() {
-        return Objects.hash(range);
+        return range.hashCode();
     }
 
     @Override

@@ -39,7 +39,7 @@ final class Rebalancer {
     private void schedule() {
         client.timer().after(INTERVAL.pauseNanos(failedMoves), () -> {
             if (!client.closed()) {
-                var unused = check().whenComplete((done, failure) -> schedule());
+                var _ = check().whenComplete((done, failure) -> schedule());
             }
         });
     }

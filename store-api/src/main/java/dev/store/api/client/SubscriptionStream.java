@@ -81,6 +81,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     }
 
     /** Whether a new subscription belongs here. A rotated token may have other permissions, and needs a new stream. */
+    @SuppressWarnings("ReferenceEquality")
     synchronized boolean accepts(ManagedChannel wanted, @Nullable String currentToken) {
         token = token == null ? currentToken : token;
         return wanted == channel

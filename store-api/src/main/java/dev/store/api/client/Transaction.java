@@ -124,7 +124,7 @@ public final class Transaction implements Op {
 
     @Override
     public int hashCode() {
-        return Objects.hash(txn);
+        return txn.hashCode();
     }
 
     @Override

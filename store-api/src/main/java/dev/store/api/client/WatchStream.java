@@ -77,6 +77,7 @@ final class WatchStream implements Calls.StreamListener<WatchResponse> {
     }
 
     /** Whether new watches still belong here. A rotated token may have other permissions, and needs a new stream. */
+    @SuppressWarnings("ReferenceEquality")
     synchronized boolean uses(ManagedChannel wanted, @Nullable String currentToken) {
         token = token == null ? currentToken : token;
         return !retired && wanted == channel && Objects.equals(token, currentToken);

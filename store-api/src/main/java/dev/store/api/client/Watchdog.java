@@ -184,7 +184,7 @@ final class Watchdog {
         }
         long since = System.nanoTime();
         if (probing.compareAndSet(false, true)) {
-            var unused = ReadinessProbe.check(connection, PROBE_NANOS).thenAccept(health -> {
+            var _ = ReadinessProbe.check(connection, PROBE_NANOS).thenAccept(health -> {
                 probing.set(false);
                 endpoint.probed(connection, health);
             });

@@ -1,5 +1,6 @@
 package dev.store.api.configuration;
 
+import java.util.Collections;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.files.AbandonedFiles;
 import dev.store.api.files.PrivateFiles;
@@ -260,7 +261,7 @@ final class ConfigCache {
         } catch (DirectoryIteratorException e) {
             throw new UncheckedIOException("cannot read " + parent, e.getCause());
         }
-        return children;
+        return Collections.unmodifiableList(children);
     }
 
     /** Removes a file if it is a valid cache file. Other files in the directory are left alone. */

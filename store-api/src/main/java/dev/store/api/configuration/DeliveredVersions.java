@@ -265,7 +265,7 @@ final class DeliveredVersions {
             return FailureText.of(e.toString());
         } finally {
             // Clear the interrupt flag, which would otherwise close the next cache file while it is being written.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
     }
 

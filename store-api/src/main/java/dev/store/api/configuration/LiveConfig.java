@@ -135,6 +135,7 @@ public final class LiveConfig implements LiveResource, AutoCloseable {
     }
 
     /** Calls all listeners, then rethrows the first exception. */
+    @SuppressWarnings("ReferenceEquality")
     private void notifyListeners(Consumer<ConfigListener> call) {
         Throwable first = null;
         for (ConfigListener listener : listeners) {

@@ -195,7 +195,7 @@ final class ResolvingStream implements Calls.Stream<ConfigSubscribeRequest> {
     @GuardedBy("this")
     private void run(CompletableFuture<?> step) {
         busy = true;
-        var unused = step.whenCompleteAsync(
+        var _ = step.whenCompleteAsync(
                 (done, failure) -> {
                     if (failure != null) {
                         end(GrpcErrors.fromGrpc(failure));
@@ -246,7 +246,7 @@ final class ResolvingStream implements Calls.Stream<ConfigSubscribeRequest> {
                 .as(new Identity(start.getInstance()))
                 .stage(() -> changed(entry));
         target.onInterrupted(cause -> later.execute(this::refresh));
-        var unused = target.ready().whenCompleteAsync((ready, failure) -> refresh(), later);
+        var _ = target.ready().whenCompleteAsync((ready, failure) -> refresh(), later);
         return target;
     }
 
@@ -367,7 +367,7 @@ final class ResolvingStream implements Calls.Stream<ConfigSubscribeRequest> {
         for (Map.Entry<String, Snapshot> used : outer.references.entrySet()) {
             StagedConfig target = Objects.requireNonNull(references.get(used.getKey()));
             if (ack.getFailure().isEmpty()) {
-                var unused = target.accept(used.getValue());
+                var _ = target.accept(used.getValue());
             } else if (delivery.equals(outer.running)) {
                 target.rejectAll(used.getValue(), ack.getFailure());
             } else {
@@ -383,7 +383,7 @@ final class ResolvingStream implements Calls.Stream<ConfigSubscribeRequest> {
 
     @Override
     public void cancel() {
-        boolean unused = close();
+        boolean _ = close();
         Calls.Stream<ConfigSubscribeRequest> open = member;
         if (open != null) {
             open.cancel();

@@ -82,7 +82,7 @@ final class DestinationWatcher implements AutoCloseable {
             newest = policy;
             calls.workers().execute(() -> adoptNewestPolicy(false));
         });
-        var unused = policies.known().thenRun(() -> calls.workers().execute(() -> adoptNewestPolicy(true)));
+        var _ = policies.known().thenRun(() -> calls.workers().execute(() -> adoptNewestPolicy(true)));
         calls.after(
                 CACHE_TIMEOUT,
                 () -> calls.workers().execute(() -> {
@@ -240,7 +240,7 @@ final class DestinationWatcher implements AutoCloseable {
 
     private static void end(Map<String, WatchedService> gone) {
         gone.values().forEach(one -> {
-            var unused = one.watch.thenAccept(ResumableServiceWatch::stop);
+            var _ = one.watch.thenAccept(ResumableServiceWatch::stop);
         });
     }
 

@@ -260,6 +260,7 @@ final class HeartbeatSender {
                 .orElse(0);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onResponse(Object token, HeartbeatResponse response) {
         List<RegisteredInstance> forgotten = new ArrayList<>();
         synchronized (lock) {
@@ -282,16 +283,17 @@ final class HeartbeatSender {
         // has replaced is left alone. When that process stops too, the cluster removes the instance, and this client
         // registers it again.
         for (RegisteredInstance instance : forgotten) {
-            var unused = instance.registerAgain();
+            var _ = instance.registerAgain();
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void ended(Object token) {
         synchronized (lock) {
             if (token != streamToken) {
                 return;
             }
-            var unused = detachStream();
+            var _ = detachStream();
             retryFrom(System.nanoTime());
         }
         beat();

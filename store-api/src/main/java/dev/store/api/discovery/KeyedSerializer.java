@@ -23,7 +23,7 @@ final class KeyedSerializer<K> {
                 .thenCompose(ended -> call.get());
         // Return a copy: if the caller cancelled this future, the callback that starts the next call would not wait for
         // this one.
-        var unused = result.whenComplete((done, failure) -> {
+        var _ = result.whenComplete((done, failure) -> {
             synchronized (this) {
                 last.remove(thing, mine);
             }

@@ -138,7 +138,7 @@ public final class RegisteredInstance implements LiveResource, AutoCloseable {
             }
             returning = done;
         }
-        var unused = services.own()
+        var _ = services.own()
                 .serialized(name, this::register)
                 .thenCompose(back -> repeatReports())
                 .whenComplete((back, failure) -> {
@@ -181,7 +181,7 @@ public final class RegisteredInstance implements LiveResource, AutoCloseable {
                     && shouldResend(GrpcErrors.fromGrpc(failure))
                     && services.own().has(this)) {
                 services.later(PAUSE, () -> {
-                    var unused = repeat(report);
+                    var _ = repeat(report);
                 });
             }
             return CompletableFuture.completedFuture(null);

@@ -52,7 +52,7 @@ final class RegistrationRollback {
     }
 
     private void sendRequest() {
-        var unused = services.own().serialized(instance.name(), this::remove).whenComplete((over, failure) -> {
+        var _ = services.own().serialized(instance.name(), this::remove).whenComplete((over, failure) -> {
             if (failure == null ? over : !mayPass(failure)) {
                 services.own().rolledBack(instance);
             } else {

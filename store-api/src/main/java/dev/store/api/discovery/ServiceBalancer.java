@@ -209,7 +209,7 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
 
     private void awaitLoaded(Duration time) {
         try {
-            var unused = loaded.await(time.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = loaded.await(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

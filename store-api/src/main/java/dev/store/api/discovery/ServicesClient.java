@@ -85,7 +85,7 @@ public final class ServicesClient {
         CompletableFuture<RegisteredInstance> result = new CompletableFuture<>();
         RegistrationRollback rollback = new RegistrationRollback(this, registered);
         long startNanos = System.nanoTime();
-        var unused = own().serialized(
+        var _ = own().serialized(
                         registered.name(),
                         () -> send(registration.instance(), rollback::registeredAs)
                                 .thenAccept(response -> {

@@ -74,7 +74,7 @@ public final class MasterKeyFile {
                 (Base64.getEncoder().encodeToString(key) + "\n" + text(before)).getBytes(StandardCharsets.UTF_8);
         try {
             if (before.length > 0) {
-                var unused = parse(before);
+                var _ = parse(before);
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " is not a key file: " + e.getMessage(), e);

@@ -41,7 +41,7 @@ public final class OpenCaches {
             late = closed;
             open.add(cache);
         }
-        var unused = cache.finished().thenRun(() -> remove(cache));
+        var _ = cache.finished().thenRun(() -> remove(cache));
         if (late) {
             cache.finished().complete(null);
         }
@@ -65,7 +65,7 @@ public final class OpenCaches {
         CountDownLatch pending = new CountDownLatch(caches.size());
         for (Cache cache : caches) {
             cache.flush().run();
-            var unused = cache.finished().thenRun(pending::countDown);
+            var _ = cache.finished().thenRun(pending::countDown);
         }
         if (!awaitUninterruptibly(pending)) {
             caches.forEach(cache -> cache.finished().complete(null));

@@ -47,7 +47,7 @@ public final class Barrier {
      */
     public CompletableFuture<Void> enter(Duration atMost) {
         AbandonableFuture<Void> entered = new AbandonableFuture<>();
-        var unused = shared.use().whenComplete((lease, failure) -> {
+        var _ = shared.use().whenComplete((lease, failure) -> {
             if (failure != null || entered.isDone()) {
                 shared.release();
                 entered.fail(failure == null ? new CancellationException() : GrpcErrors.unwrap(failure));
@@ -76,9 +76,9 @@ public final class Barrier {
                         .build());
         entered.whenAbandoned(() -> {
             call.cancel(false);
-            var unused = entry.leave();
+            var _ = entry.leave();
         });
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             entry.onResponse(call.attempts(), failure);
             if (failure != null) {
                 entered.fail(GrpcErrors.unwrap(failure));
@@ -89,7 +89,7 @@ public final class Barrier {
                 entry.releaseAbandoned();
             }
         });
-        var unusedCall = call.startAfter(entry.free());
+        var _ = call.startAfter(entry.free());
     }
 
     /** Removes this party without waiting for the others. */
@@ -133,12 +133,12 @@ public final class Barrier {
                 Limits.LOCK_WAIT_MAX.toMillis(),
                 waitMs -> leaving(entry.lease(), waitMs));
         left.whenAbandoned(() -> {
-            var unused = entry.leave();
+            var _ = entry.leave();
             call.cancel(false);
         });
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             if (failure != null) {
-                var unusedToo = entry.leave();
+                var _ = entry.leave();
                 left.fail(GrpcErrors.unwrap(failure));
                 return;
             }
@@ -146,7 +146,7 @@ public final class Barrier {
             inside(null);
             left.settle(null);
         });
-        var unusedCall = call.start();
+        var _ = call.start();
         return left;
     }
 }

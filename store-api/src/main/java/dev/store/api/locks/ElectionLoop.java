@@ -100,7 +100,7 @@ final class ElectionLoop implements Leadership {
             return true;
         }
         CompletableFuture<?> lost = lock.lost();
-        var unused = lost.thenAccept(cause -> interruptWork());
+        var _ = lost.thenAccept(cause -> interruptWork());
         try {
             work.lead(lock);
             return true;
@@ -122,7 +122,7 @@ final class ElectionLoop implements Leadership {
     private synchronized void end() {
         working = false;
         // Clear the interrupt, which was meant for the finished task.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
     }
 
     private synchronized void interruptWork() {

@@ -15,7 +15,7 @@ final class InterruptibleWork {
     static <T> T run(HeldLock lock, Callable<T> work) throws Exception {
         InterruptibleWork run = new InterruptibleWork();
         var lost = lock.lost();
-        var unused = lost.thenAccept(cause -> run.interrupt());
+        var _ = lost.thenAccept(cause -> run.interrupt());
         T done;
         try {
             done = work.call();
@@ -51,7 +51,7 @@ final class InterruptibleWork {
         ended = true;
         if (interrupted) {
             // Clear the interrupt, which was meant for the finished task.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
     }
 }

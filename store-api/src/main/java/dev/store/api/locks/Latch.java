@@ -79,14 +79,14 @@ public final class Latch {
                         .build());
         AbandonableFuture<Void> open = new AbandonableFuture<>();
         open.whenAbandoned(() -> call.cancel(false));
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             if (failure == null) {
                 open.settle(null);
             } else {
                 open.fail(GrpcErrors.unwrap(failure));
             }
         });
-        var unusedCall = call.start();
+        var _ = call.start();
         return open;
     }
 

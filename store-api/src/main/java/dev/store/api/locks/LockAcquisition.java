@@ -65,12 +65,12 @@ final class LockAcquisition {
         result.whenAbandoned(() -> {
             // Cancel first, so that the member sees the cancellation before the request to leave the queue.
             call.cancel(false);
-            var unused = entry.leave();
+            var _ = entry.leave();
         });
         // The members send nothing while a call waits, so the lease is the first to report a loss.
         entry.listen(onLoss);
-        var unused = call.whenComplete(this::onResponse);
-        var unusedCall = call.startAfter(entry.free());
+        var _ = call.whenComplete(this::onResponse);
+        var _ = call.startAfter(entry.free());
     }
 
     private void lost(StoreException cause) {

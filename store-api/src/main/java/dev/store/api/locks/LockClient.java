@@ -69,7 +69,7 @@ public final class LockClient {
         SharedLease shared = spec.owner() == null ? lease(spec.ttl()).withRoom() : lease(spec.ttl());
         String owner = owner(spec);
         AbandonableFuture<HeldLock> acquisition = new AbandonableFuture<>();
-        var unused = shared.use().whenComplete((lease, failure) -> {
+        var _ = shared.use().whenComplete((lease, failure) -> {
             if (failure != null || acquisition.isDone()) {
                 shared.release();
                 acquisition.fail(failure == null ? new CancellationException() : GrpcErrors.unwrap(failure));
@@ -102,7 +102,7 @@ public final class LockClient {
         } catch (InterruptedException e) {
             if (!acquisition.cancel(false)) {
                 // The lock was granted at the same moment.
-                var unused = acquisition.thenCompose(HeldLock::unlock);
+                var _ = acquisition.thenCompose(HeldLock::unlock);
             }
             throw e;
         }
@@ -126,10 +126,10 @@ public final class LockClient {
         AbandonableFuture<HeldLock> acquisition = acquire(spec);
         AbandonableFuture<Optional<HeldLock>> tried = new AbandonableFuture<>();
         tried.whenAbandoned(() -> acquisition.cancel(false));
-        var unused = acquisition.whenComplete((held, failure) -> {
+        var _ = acquisition.whenComplete((held, failure) -> {
             if (failure == null) {
                 if (!tried.settle(Optional.of(held))) {
-                    var unusedToo = held.unlock();
+                    var _ = held.unlock();
                 }
             } else if (GrpcErrors.fromGrpc(failure).code() == ErrorCode.WAIT_TIMEOUT) {
                 tried.settle(Optional.empty());

@@ -78,8 +78,8 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     /** Starts after another future completes. The call still times out if that never happens. */
     LongPollCall<Q, R> startAfter(CompletableFuture<Void> other) {
         scheduleTimeout(leftNanos() + RESPONSE_GRACE.toNanos());
-        var unused = whenComplete((response, failure) -> end());
-        var unusedToo = other.whenComplete((done, failure) -> attempt());
+        var _ = whenComplete((response, failure) -> end());
+        var _ = other.whenComplete((done, failure) -> attempt());
         return this;
     }
 
@@ -152,7 +152,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
             strays += unresponsive ? 1 : 0;
         }
         attempt();
-        var unused = calls.after(TAKEOVER, () -> {
+        var _ = calls.after(TAKEOVER, () -> {
             synchronized (this) {
                 replaced.remove(old);
             }
@@ -225,7 +225,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
             if (error == null && message != null) {
                 calls.completions().execute(() -> complete(message));
             } else if (error != null && again(error)) {
-                var unused = calls.after(BACKOFF.pause(attempts()), LongPollCall.this::attempt);
+                var _ = calls.after(BACKOFF.pause(attempts()), LongPollCall.this::attempt);
             } else {
                 fail(error != null ? error : new StoreException(ErrorCode.INTERNAL, "response: none (expected: one)"));
             }

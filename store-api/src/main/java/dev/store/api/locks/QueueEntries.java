@@ -90,9 +90,9 @@ final class QueueEntries {
             before = removals.putIfAbsent(id, removal);
         }
         if (before == null) {
-            var unused = start(id, removal);
+            var _ = start(id, removal);
         } else {
-            var unused = before.done().whenComplete((done, failure) -> {
+            var _ = before.done().whenComplete((done, failure) -> {
                 clearRemoval(id, before);
                 clear(id, removal);
             });
@@ -100,7 +100,7 @@ final class QueueEntries {
     }
 
     private CompletableFuture<Void> start(Id id, QueueEntryRemoval removal) {
-        var unused = removal.done().whenComplete((done, failure) -> clearRemoval(id, removal));
+        var _ = removal.done().whenComplete((done, failure) -> clearRemoval(id, removal));
         return removal.start();
     }
 

@@ -106,7 +106,7 @@ final class QueueEntryRef {
             if (settled) {
                 gone();
             } else {
-                var unused = leave();
+                var _ = leave();
             }
         }
     }
@@ -139,7 +139,7 @@ final class QueueEntryRef {
      * because the member may have handled that removal before the entry was created.
      */
     void releaseAbandoned() {
-        var unused = leave();
+        var _ = leave();
         queueEntries.clear(id, removal(token));
     }
 
@@ -153,7 +153,7 @@ final class QueueEntryRef {
     /** An entry that a paused member creates late would block the queue for as long as the shared lease lives. */
     private void removeAgainAfter(Duration age) {
         Duration delay = Collections.max(List.of(queueEntries.settled(), age.dividedBy(4)));
-        var unused = queueEntries.calls().after(delay, () -> removeAgain(age.plus(delay)));
+        var _ = queueEntries.calls().after(delay, () -> removeAgain(age.plus(delay)));
     }
 
     boolean isLeft() {

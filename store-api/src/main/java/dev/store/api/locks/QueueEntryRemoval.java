@@ -57,7 +57,7 @@ final class QueueEntryRemoval {
 
     // Each attempt is started by the completion of the previous one.
     private void attempt() {
-        var unused = request.get().whenComplete((response, failure) -> onResponse(failure));
+        var _ = request.get().whenComplete((response, failure) -> onResponse(failure));
     }
 
     private void onResponse(@Nullable Throwable failure) {
@@ -67,7 +67,7 @@ final class QueueEntryRemoval {
         } else {
             // Stop renewing the lease if it has no other users, so that the entry expires even if all retries fail.
             shared.letGoIfUnused(lease);
-            var unused = calls.after(BACKOFF.pause(failures++), this::attempt);
+            var _ = calls.after(BACKOFF.pause(failures++), this::attempt);
         }
         if (error == null) {
             first.complete(null);

@@ -104,7 +104,7 @@ final class SharedLease {
             present = lease;
             lease = null;
         }
-        var unused = present.thenAccept(Lease::letGo);
+        var _ = present.thenAccept(Lease::letGo);
     }
 
     /**
@@ -130,12 +130,12 @@ final class SharedLease {
     }
 
     private void revoke(Lease of, long untilNanos, int failures) {
-        var unused = of.revoke().whenComplete((revoked, failure) -> {
+        var _ = of.revoke().whenComplete((revoked, failure) -> {
             if (failure != null
                     && GrpcErrors.fromGrpc(failure).code().retryable()
                     && untilNanos - System.nanoTime() > 0
                     && !calls.closed()) {
-                var unusedTask = calls.after(BACKOFF.pause(failures), () -> revoke(of, untilNanos, failures + 1));
+                var _ = calls.after(BACKOFF.pause(failures), () -> revoke(of, untilNanos, failures + 1));
             }
         });
     }
@@ -164,7 +164,7 @@ final class SharedLease {
     }
 
     private void follow(Lease opened) {
-        var unused = opened.lost().thenAccept(cause -> {
+        var _ = opened.lost().thenAccept(cause -> {
             Set<Consumer<StoreException>> toNotify;
             synchronized (this) {
                 losses.put(opened.id(), cause);

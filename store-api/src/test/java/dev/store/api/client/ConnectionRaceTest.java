@@ -39,7 +39,7 @@ class ConnectionRaceTest {
                         LoadBalancerRegistry.getDefaultRegistry().getProvider(ConnectionRace.POLICY))
                 .newLoadBalancer(new Channel());
         context.execute(() -> {
-            var unused = race.acceptResolvedAddresses(addresses());
+            var _ = race.acceptResolvedAddresses(addresses());
         });
         dials.get(0).enter(ConnectivityState.READY, ConnectivityState.IDLE, ConnectivityState.SHUTDOWN);
         context.execute(race::requestConnection);

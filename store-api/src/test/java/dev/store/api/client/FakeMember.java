@@ -225,11 +225,11 @@ final class FakeMember implements AutoCloseable {
             switch (misbehaviour.fault()) {
                 case REFUSE -> fail(misbehaviour, out);
                 case APPLY_THEN_FAIL -> {
-                    var unused = action.get();
+                    var _ = action.get();
                     fail(misbehaviour, out);
                 }
                 case APPLY_THEN_DROP -> {
-                    var unused = action.get();
+                    var _ = action.get();
                     server.shutdownNow();
                 }
                 case HANG -> {

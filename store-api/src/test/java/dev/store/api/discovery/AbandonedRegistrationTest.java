@@ -94,7 +94,7 @@ class AbandonedRegistrationTest {
 
     @Test
     void aRegistrationInFlightIsRemovedAfterItsNumberIsAcknowledged() throws Exception {
-        var unused = register("older");
+        var _ = register("older");
         Slow.Waiting older = slow.registrations.take();
         register("1").cancel(true);
         Slow.Waiting givenUp = slow.registrations.take();

@@ -81,7 +81,7 @@ class CloseWaitsForCachesTest {
 
         Future<Boolean> closing = startClosing(closed.equals("client") ? client : handle, false);
         assertThat(closing).isNotDone();
-        try (RandomAccessFile unused = release(pipe)) {
+        try (RandomAccessFile _ = release(pipe)) {
             closing.get();
         }
     }
@@ -109,7 +109,7 @@ class CloseWaitsForCachesTest {
     void allCachesOnAHungDiskShareOneTimeoutAndStartNoWriteAfterIt() throws Exception {
         Path services = hang(directory.resolve("default.payments.services.new"));
         Path policy = hang(directory.resolve("default.payments.policy.new"));
-        var unused = balancer();
+        var _ = balancer();
         ConfigSubscriber subscriber = subscribe(change -> {
             delivered.complete(null);
             proceed.join();

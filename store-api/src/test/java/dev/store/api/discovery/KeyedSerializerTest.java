@@ -23,7 +23,7 @@ class KeyedSerializerTest {
     void callsWithOneKeyAreSerializedEvenIfOneFailsOrIsCancelled() {
         CompletableFuture<Void> first = new CompletableFuture<>();
         CompletableFuture<Void> second = new CompletableFuture<>();
-        var unused = take("a", "first", first);
+        var _ = take("a", "first", first);
         CompletableFuture<Void> givenUp = take("a", "second", second);
         CompletableFuture<Void> third = take("a", "third", CompletableFuture.completedFuture(null));
         assertThat(take("b", "other", CompletableFuture.completedFuture(null))).isCompleted();

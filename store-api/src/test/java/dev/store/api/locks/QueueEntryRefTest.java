@@ -90,7 +90,7 @@ class QueueEntryRefTest {
     @Test
     void aRemovalIsRetriedAfterTheGrantOfTheNextLeaseHasFailed() throws InterruptedException {
         BlockingQueue<CompletableFuture<?>> removals = new LinkedBlockingQueue<>();
-        var unused = entry(removals).leave();
+        var _ = entry(removals).leave();
         removals.take().completeExceptionally(expiredToken());
         assertThat(shared.use()).failsWithin(Duration.ofMinutes(1));
         shared.release();

@@ -53,13 +53,13 @@ public final class LogoutCommand extends CallCommand {
 
     private void revoke(BlockingClient client, @Nullable SavedLogin login) {
         if (login == null) {
-            var unused = client.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
+            var _ = client.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
             return;
         }
         try {
             SavedLogin.Renewal renewal = login.renewal();
             if (!renewal.refreshToken().isEmpty()) {
-                var unused = client.unary(
+                var _ = client.unary(
                         AccessMethods.revokeOidcLogin(),
                         RevokeOidcLoginRequest.newBuilder()
                                 .setProvider(renewal.provider())

@@ -23,12 +23,6 @@ final class LoopbackRedirect implements AutoCloseable {
     private static final String PATH = "/callback";
 
     /** The page takes the code out of the address bar. It is fixed, because a request can contain any text. */
-    private static final String PAGE = """
-            <!doctype html><html lang="en"><meta charset="utf-8"><title>Store</title><link rel="icon" href="data:,">
-            <script>history.replaceState(null, "", "/callback")</script>
-            <body style="font: 16px system-ui; margin: 20vh auto; max-width: 30em"><h1>store login</h1><p>%s</p>
-            """;
-
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final BlockingQueue<String> response = new ArrayBlockingQueue<>(1);
@@ -69,7 +63,7 @@ final class LoopbackRedirect implements AutoCloseable {
     private void respond(HttpExchange exchange) throws IOException {
         String query = exchange.getRequestURI().getRawQuery();
         boolean expected = state != null && query != null && ("&" + query + "&").contains("&state=" + state + "&");
-        byte[] page = PAGE.formatted(
+        byte[] page = page(
                         expected
                                 ? "You can close this tab. The terminal shows the result of the login."
                                 : "This page does not belong to the running login. Open the URL that the terminal shows.")
@@ -81,7 +75,7 @@ final class LoopbackRedirect implements AutoCloseable {
             exchange.getResponseBody().write(page);
         } finally {
             if (expected) {
-                var unused = response.offer(query);
+                var _ = response.offer(query);
             }
         }
     }
@@ -90,5 +84,13 @@ final class LoopbackRedirect implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.shutdownNow();
+    }
+
+    private static String page(String message) {
+        return """
+            <!doctype html><html lang="en"><meta charset="utf-8"><title>Store</title><link rel="icon" href="data:,">
+            <script>history.replaceState(null, "", "/callback")</script>
+            <body style="font: 16px system-ui; margin: 20vh auto; max-width: 30em"><h1>store login</h1><p>%s</p>
+            """.formatted(message);
     }
 }

@@ -100,7 +100,7 @@ public final class BlockingClient implements AutoCloseable {
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
         // Before the deadline starts: on a busy machine, a new JVM needs seconds to initialize TLS or to renew a login.
-        var unused = renewCredentials(method);
+        var _ = renewCredentials(method);
         Deadline deadline = new Deadline(timeoutMillis);
         FailedAttempts failures = new FailedAttempts(method.effect(), endpoints.size(), timeoutMillis);
         long pause = INITIAL_BACKOFF_MILLIS;

@@ -151,7 +151,7 @@ record ClusterLayout(
             Files.writeString(node.config(), config(node));
         }
         if (!Files.exists(masterKey())) {
-            var unused = MasterKeyFile.add(masterKey());
+            var _ = MasterKeyFile.add(masterKey());
         }
         Files.writeString(
                 directory.resolve(FILE),

@@ -109,7 +109,7 @@ record LocalRegions(Path directory, List<String> names) {
                 Objects.requireNonNull(layouts.get(other))
                         .endpoints()
                         .forEach(endpoint -> link.addEndpoints(endpoint.toString()));
-                var unused = client.unary(
+                var _ = client.unary(
                         RegionMethods.setLink(),
                         SetLinkRequest.newBuilder().setLink(link).build());
             }
@@ -126,6 +126,6 @@ record LocalRegions(Path directory, List<String> names) {
         file.write(contexts);
         Files.delete(directory.resolve(FILE));
         // Keep the directory if it contains other files.
-        var unused = directory.toFile().delete();
+        var _ = directory.toFile().delete();
     }
 }

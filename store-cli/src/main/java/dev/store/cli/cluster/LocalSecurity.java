@@ -114,7 +114,7 @@ final class LocalSecurity {
             }
         }
         try (BlockingClient client = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
-            var unused = client.unary(
+            var _ = client.unary(
                     AccessMethods.setMode(),
                     SetAccessModeRequest.newBuilder()
                             .setMode(AccessMode.ACCESS_MODE_ENFORCE)
@@ -145,7 +145,7 @@ final class LocalSecurity {
                 throw e;
             }
             // The token is left over from a start that was interrupted before it saved the secret.
-            var unused = client.unary(
+            var _ = client.unary(
                     AccessMethods.revokeToken(),
                     RevokeTokenRequest.newBuilder().setName(ADMINISTRATOR).build());
             return client.unary(AccessMethods.createToken(), request).getSecret();

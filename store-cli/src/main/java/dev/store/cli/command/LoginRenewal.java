@@ -123,7 +123,7 @@ final class LoginRenewal implements Supplier<String> {
 
     private boolean tryRenewal(PrintStream err, boolean report) {
         try {
-            var unused = get();
+            var _ = get();
             return true;
         } catch (StoreException e) {
             if (report) {

@@ -81,7 +81,7 @@ public final class ConfigRestore implements RestorePlan {
 
         /** Checks the names, given whether the restore includes configuration. */
         public void validate(boolean selected) {
-            var unused = selection().groupsToRead();
+            var _ = selection().groupsToRead();
             if (allSecrets && !selected) {
                 throw new IllegalArgumentException("--all-secrets: no entries are selected (expected: --group too)");
             }

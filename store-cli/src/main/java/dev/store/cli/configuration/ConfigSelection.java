@@ -47,7 +47,7 @@ final class ConfigSelection {
 
     /** Returns the selected part of a set as the source of a plan, and removes the rest from the set. */
     ConfigSource.Builder source(ConfigSet set) {
-        var unused = groupsToRead();
+        var _ = groupsToRead();
         return set.retain(this::includes)
                 .toSource()
                 .addAllSelectedGroups(groups)

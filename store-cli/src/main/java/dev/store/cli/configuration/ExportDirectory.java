@@ -146,7 +146,7 @@ final class ExportDirectory {
         try {
             List<JsonObject> entries = manifest.read();
             entries.forEach(entry -> {
-                String unused = ConfigManifest.text(entry, "file") + ConfigManifest.text(entry, "group");
+                String _ = ConfigManifest.text(entry, "file") + ConfigManifest.text(entry, "group");
             });
             return entries;
         } catch (IllegalArgumentException | JsonParseException e) {

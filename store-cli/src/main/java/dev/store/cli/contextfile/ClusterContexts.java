@@ -46,7 +46,7 @@ public record ClusterContexts(String current, Map<String, ClusterContext> all) {
 
     /** Returns a copy without this context. */
     public ClusterContexts without(String name) {
-        var unused = named(name);
+        var _ = named(name);
         Map<String, ClusterContext> changed = new LinkedHashMap<>(all);
         changed.remove(name);
         return new ClusterContexts(current.equals(name) ? "" : current, Collections.unmodifiableMap(changed));
@@ -55,7 +55,7 @@ public record ClusterContexts(String current, Map<String, ClusterContext> all) {
     /** Returns a copy with another current context. An empty name unsets it. */
     public ClusterContexts withCurrent(String name) {
         if (!name.isEmpty()) {
-            var unused = named(name);
+            var _ = named(name);
         }
         return new ClusterContexts(name, all);
     }

@@ -79,7 +79,7 @@ final class ContextAdd extends OfflineCommand {
         ClusterContexts contexts = file.read();
         ClusterContext cluster = contexts.all().getOrDefault(name, ClusterContext.empty());
         if (endpoints != null && !endpoints.isEmpty()) {
-            var unused = Endpoint.parseList(endpoints);
+            var _ = Endpoint.parseList(endpoints);
         }
         cluster = set(cluster, ClusterContext.ENDPOINTS, endpoints);
         cluster = set(cluster, ClusterContext.CA, absolute(ca));

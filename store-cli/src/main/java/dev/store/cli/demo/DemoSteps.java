@@ -102,7 +102,7 @@ final class DemoSteps {
         int failed = 0;
         for (int i = 0; i < 20; i++) {
             try {
-                String unused = call(payments);
+                String _ = call(payments);
             } catch (CallFailed e) {
                 failed++;
             }

@@ -282,7 +282,7 @@ public final class FileTree implements Closeable {
         }
         if (!text.isValidUtf8()) {
             try {
-                String unused = Utf8Text.of(text);
+                String _ = Utf8Text.of(text);
             } catch (IllegalArgumentException e) {
                 throw invalid(path, String.valueOf(e.getMessage()));
             }

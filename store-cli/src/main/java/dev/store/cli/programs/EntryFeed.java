@@ -72,7 +72,7 @@ final class EntryFeed extends Feed {
                 .stage(inputs::changed);
         staged = started;
         started.onInterrupted(cause -> started.error().ifPresentOrElse(this::failed, () -> interrupted(cause)));
-        var unused = started.ready().whenComplete((nothing, failure) -> {
+        var _ = started.ready().whenComplete((nothing, failure) -> {
             if (failure == null) {
                 delivered();
             } else if (failure.getCause() instanceof StoreException cause && cause.code() != ErrorCode.CANCELED) {
@@ -214,7 +214,7 @@ final class EntryFeed extends Feed {
                 .filter(version -> version.gray() || version.usesGray())
                 .isPresent();
         rejected = null;
-        var unused = staged().accept(snapshot);
+        var _ = staged().accept(snapshot);
     }
 
     void reject(Snapshot snapshot, String reason) {

@@ -95,7 +95,7 @@ final class Inputs implements AutoCloseable {
     /** Finds out, in the background, which of the running canary versions have been promoted. */
     void checkCanaries() {
         for (EntryFeed feed : entries()) {
-            var unused = feed.checkCanary();
+            var _ = feed.checkCanary();
         }
     }
 

@@ -154,7 +154,7 @@ public final class RenderCommand extends StreamCommand {
     private Function<Reading, String> content() throws IOException {
         String name = entry;
         if (name != null && template == null) {
-            var unused = ConfigName.of(name);
+            var _ = ConfigName.of(name);
             return reading -> reading.existingEntry(name).text();
         }
         if (name != null || template == null) {

@@ -92,7 +92,7 @@ final class Supervisor {
         synchronized (this) {
             watched = started;
         }
-        var unused = started.process().onExit().thenRun(() -> exited(started));
+        var _ = started.process().onExit().thenRun(() -> exited(started));
         return Optional.empty();
     }
 
@@ -127,7 +127,7 @@ final class Supervisor {
 
     /** Waits until the current child passes or fails a check. It keeps running either way. */
     void await(StartCheck check) throws InterruptedException {
-        var unused = check.await(Objects.requireNonNull(current()), () -> false);
+        var _ = check.await(Objects.requireNonNull(current()), () -> false);
     }
 
     /** Sends a signal to the command itself, and not to its children. Returns whether that succeeded. */

@@ -38,7 +38,7 @@ final class RegionRemove extends LinkCommand {
         refuseNamespace(cluster, "a link serves all namespaces; `store region detach` stops the imports of one");
         RemoveLinkRequest request =
                 RemoveLinkRequest.newBuilder().setRegion(region).build();
-        var unused = client.unary(
+        var _ = client.unary(
                 RegionMethods.removeLink(), request.toBuilder().setDryRun(true).build());
         List<FailoverStatus> users = RegionStatus.query(client).getFailoversList().stream()
                 .filter(service -> service.getTargetsList().contains(region))

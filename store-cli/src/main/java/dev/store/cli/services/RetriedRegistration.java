@@ -67,7 +67,7 @@ final class RetriedRegistration {
             return;
         }
         attempt = services.register(registration);
-        var unused = attempt.whenCompleteAsync((registered, failure) -> {
+        var _ = attempt.whenCompleteAsync((registered, failure) -> {
             if (failure == null) {
                 context.err().println("store: the instance is registered now");
                 warnIfDrained(registered);

@@ -49,7 +49,7 @@ record EnvoyAdmin(Path socket) {
 
     /** Makes {@code /ready} fail, and makes Envoy close each HTTP connection after its next response. */
     void failHealthCheck() throws IOException {
-        var unused = post("/healthcheck/fail");
+        var _ = post("/healthcheck/fail");
     }
 
     boolean isBusy() throws IOException {
@@ -58,7 +58,7 @@ record EnvoyAdmin(Path socket) {
     }
 
     void quit() throws IOException {
-        var unused = post("/quitquitquit");
+        var _ = post("/quitquitquit");
     }
 
     private String post(String path) throws IOException {

@@ -235,7 +235,7 @@ class LockCommandsTest {
     void lockIsHeldUntilABackgroundProcessHasExited() throws IOException {
         FakeLock lock = new FakeLock();
         Path done = directory.resolve("done");
-        CompletableFuture<Boolean> doneAtRelease = lock.unlocked.thenApply(unused -> Files.exists(done));
+        CompletableFuture<Boolean> doneAtRelease = lock.unlocked.thenApply(_ -> Files.exists(done));
 
         int exitCode = new ProcessUnderLock(new CommandRun().context(), lock, 100, TTL, () -> TTL)
                 .run(List.of("sh", "-c", "(sleep 0.3; touch " + done + ") & exit 7"));

@@ -129,7 +129,7 @@ public final class CrashLoopGuard implements EntryGuard {
         try {
             marker.clear();
             marker.putLong(index).putLong(stamp).putLong(times).flip();
-            int unused = file.write(marker, 0);
+            int _ = file.write(marker, 0);
         } catch (IOException e) {
             LOG.debug("cannot record the entry that is being applied", e);
         }

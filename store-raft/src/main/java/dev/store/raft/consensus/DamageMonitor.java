@@ -61,7 +61,7 @@ final class DamageMonitor implements AutoCloseable {
         }
         scrubber.start();
         AlignedTimer.repeat(executor, Duration.ofSeconds(1), this::check);
-        var unused = damage.unusable().thenAcceptAsync(this::stop, executor);
+        var _ = damage.unusable().thenAcceptAsync(this::stop, executor);
     }
 
     boolean isDamaged() {

@@ -60,7 +60,7 @@ final class DivergenceCheck {
         if (!inFlight.compareAndSet(false, true)) {
             return;
         }
-        var unused = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+        var _ = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     inFlight.set(false);
                     if (!core.isClosed()) {

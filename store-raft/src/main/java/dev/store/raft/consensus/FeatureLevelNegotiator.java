@@ -82,7 +82,7 @@ final class FeatureLevelNegotiator {
         } catch (RuntimeException e) {
             LOG.debug("cannot poll the members for their feature levels", e);
         }
-        var unused =
+        var _ =
                 background.schedule(() -> repeat(background, interval), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -101,7 +101,7 @@ final class FeatureLevelNegotiator {
                 }
             }
         }
-        var unused = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+        var _ = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     int level = maxLevel;
                     for (CompletableFuture<Integer> response : responses) {

@@ -84,7 +84,7 @@ final class Housekeeping {
 
         @Override
         public void flush() {
-            var unused = core.holder().with(keyspace -> {
+            var _ = core.holder().with(keyspace -> {
                 keyspace.flush();
                 return true;
             });

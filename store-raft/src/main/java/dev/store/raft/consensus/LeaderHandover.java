@@ -41,7 +41,7 @@ final class LeaderHandover {
     /** Starts a transfer of leadership. If it fails, the successor starts an election. */
     void transfer(String successor) {
         blocking.execute(() -> {
-            var unused = membership.transfer(successor).whenComplete((leader, failure) -> {
+            var _ = membership.transfer(successor).whenComplete((leader, failure) -> {
                 if (failure != null) {
                     logFailure(ReplicaException.describe(failure));
                 }

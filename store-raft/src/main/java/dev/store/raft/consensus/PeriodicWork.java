@@ -58,7 +58,7 @@ final class PeriodicWork {
 
     /** Runs a task after a delay, and then again after the milliseconds that it returns, until the executor shuts down. */
     private static void repeat(ScheduledExecutorService executor, long delayMs, LongSupplier task) {
-        var unused = executor.schedule(() -> repeat(executor, task.getAsLong(), task), delayMs, TimeUnit.MILLISECONDS);
+        var _ = executor.schedule(() -> repeat(executor, task.getAsLong(), task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Runs the frequent checks without blocking, and returns the milliseconds until the next run. */
@@ -103,7 +103,7 @@ final class PeriodicWork {
     }
 
     private void proposeForLeases(Command command) {
-        var unused = dependencies.proposer().propose(command).whenComplete((result, failure) -> {
+        var _ = dependencies.proposer().propose(command).whenComplete((result, failure) -> {
             if (failure != null || result.hasFailure()) {
                 dependencies.leases().failed(command);
             }

@@ -77,7 +77,7 @@ record RatisBackupSource(ReplicaCore core) implements BackupSource {
         Path directory = core.snapshots().getTmpDir().toPath().resolve("export-backup");
         Directories.delete(directory);
         try {
-            var unused = core.holder().with(keyspace -> {
+            var _ = core.holder().with(keyspace -> {
                 keyspace.checkpoint(directory);
                 return true;
             });

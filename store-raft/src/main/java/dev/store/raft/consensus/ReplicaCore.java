@@ -129,8 +129,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         OwnFounding founding = emptyStart.beforeRatis(snapshots.latest());
 
         this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, this);
-        Path raftDirectory = DataDirectory.raftDirectory(options.dataDirectory());
-        this.raft = new RaftPort(options, raftDirectory, appenders, machine, dependencies.members(), founding);
+        this.raft = new RaftPort(options, appenders, machine, dependencies.members(), founding);
         Duration electionMax = options.timings().electionMax();
         VoterStatus voters = new VoterStatus(raft::division, raft.endpoints());
         this.readIndex = new ReadIndex(
@@ -262,7 +261,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     /** Appends a no-op entry. */
     private void appendNoOp() {
-        var unused = commitNoOp();
+        var _ = commitNoOp();
     }
 
     private CompletableFuture<?> commitNoOp() {
@@ -480,11 +479,11 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         Thread closer = new NamedThreads("close-" + options.self().name()).newThread(() -> closeQuietly(raft));
         closer.start();
         try {
-            closer.join(RAFT_CLOSE_TIMEOUT.toMillis());
+            return closer.join(RAFT_CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return !closer.isAlive();
         }
-        return !closer.isAlive();
     }
 
     void handOver(Duration timeout) {

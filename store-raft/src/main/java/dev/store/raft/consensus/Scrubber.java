@@ -87,7 +87,7 @@ final class Scrubber implements AutoCloseable {
         long pauseMillis = FIRST_PAUSE.toMillis();
         while (!core.isClosed()) {
             try {
-                boolean unused = wakeUps.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
+                boolean _ = wakeUps.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
                 pass();
             } catch (InterruptedException | CancellationException e) {

@@ -33,7 +33,7 @@ final class HubThreads {
 
     private void schedule(Runnable task, Duration delay) {
         try {
-            var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the watch hub was closed", e);
         }

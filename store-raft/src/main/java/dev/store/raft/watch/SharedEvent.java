@@ -30,6 +30,7 @@ final class SharedEvent {
         return known != null ? known : encode(encoding, withPrevious);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable ByteString known(EventEncoding encoding, boolean withPrevious) {
         for (Form form = forms; form != null; form = form.next) {
             if (form.encoding == encoding && form.previous == withPrevious) {

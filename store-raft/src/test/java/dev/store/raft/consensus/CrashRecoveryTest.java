@@ -66,7 +66,7 @@ class CrashRecoveryTest {
             Path log = DataDirectory.logDirectory(core.options());
             LogPosition committed = core.holder().with(keyspace -> keyspace.applied());
             cluster.partition().starve(cluster.follower(), committed.index());
-            var unused = cluster.replica(leader).propose(Cluster.put("k", "not committed"));
+            var _ = cluster.replica(leader).propose(Cluster.put("k", "not committed"));
             Cluster.await(
                     "the entry on disk",
                     () -> core.raft().division().getRaftLog().getFlushIndex() > committed.index());

@@ -1,5 +1,6 @@
 package dev.store.raft.consensus;
 
+import java.util.Collections;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
@@ -150,7 +151,7 @@ final class MapKeyspace implements Keyspace {
         }
         passed(position);
         listener.onApplied(events, revision, 0);
-        return results;
+        return Collections.unmodifiableList(results);
     }
 
     @Override

@@ -67,7 +67,7 @@ class PromotionTest {
                             .orElseThrow();
             Cluster.await("the election timer", () -> timer.getState() == Thread.State.BLOCKED);
             try {
-                var unused = learner.server().appendEntriesAsync(promotion(leader, learner));
+                var _ = learner.server().appendEntriesAsync(promotion(leader, learner));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

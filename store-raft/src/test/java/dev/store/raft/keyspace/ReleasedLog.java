@@ -249,7 +249,7 @@ final class ReleasedLog {
             case 3 -> compare.setModRevision(test.keyspace.revision() / 2).build();
             case 4 -> compare.setLeaseId(randomLease()).build();
             default ->
-                compare.setOperatorValue(0).setExists(random.nextBoolean()).build();
+                compare.setOperator(Compare.Operator.OPERATOR_EQUAL).setExists(random.nextBoolean()).build();
         };
     }
 

@@ -63,7 +63,7 @@ class RoutineChangesTest {
             waiting = client.locks()
                     .lock(LockSpec.exclusive("queue").owner("first").ttl(TTL));
             await("the first waiter", () -> waiters().size() == 1);
-            var unused = other.locks().lock(LockSpec.exclusive("queue").owner("second"));
+            var _ = other.locks().lock(LockSpec.exclusive("queue").owner("second"));
             await("the second waiter", () -> waiters().size() == 2);
             long start = other.kv().put("start", "").join().revision();
             client.watch().prefix("k").from(start).start(batch -> events.add(batch.revision()));

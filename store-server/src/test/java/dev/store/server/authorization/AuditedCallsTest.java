@@ -130,18 +130,18 @@ class AuditedCallsTest {
     @Test
     void loginsAndPasswordChangesNameTheUserAndNeverAPassword() throws IOException {
         var anonymous = AccessGrpc.newBlockingStub(audited.node().channel());
-        var unusedUser = AccessGrpc.newBlockingStub(as("root"))
+        var _ = AccessGrpc.newBlockingStub(as("root"))
                 .changeUser(ChangeUserRequest.newBuilder()
                         .setName("alice")
                         .setCreate(true)
                         .setPassword("canary-first")
                         .build());
         String token = anonymous.login(login("alice", "canary-first")).getToken();
-        var unusedLogout = AccessGrpc.newBlockingStub(with(Authorizer.AUTHORIZATION, "Bearer " + token))
+        var _ = AccessGrpc.newBlockingStub(with(Authorizer.AUTHORIZATION, "Bearer " + token))
                 .logout(LogoutRequest.getDefaultInstance());
         assertThatThrownBy(() -> anonymous.login(login("canary-first", "alice")))
                 .hasMessageContaining("wrong");
-        var unusedChange = anonymous.changePassword(ChangePasswordRequest.newBuilder()
+        var _ = anonymous.changePassword(ChangePasswordRequest.newBuilder()
                 .setUser("alice")
                 .setPassword("canary-first")
                 .setNewPassword("canary-second")
@@ -174,7 +174,7 @@ class AuditedCallsTest {
 
     @Test
     void aQuotaIsRecordedWithItsNumbers() throws IOException {
-        var unused = QuotasGrpc.newBlockingStub(as("root"))
+        var _ = QuotasGrpc.newBlockingStub(as("root"))
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("shop")
                         .setQuota(Quota.newBuilder().setKeys(5).setChangesPerSecond(7))

@@ -27,7 +27,7 @@ final class AuditedNode implements AutoCloseable {
     AuditedNode(Path directory) throws IOException {
         file = directory.resolve("audit.json");
         Path key = directory.resolve("master.key");
-        var unused = MasterKeyFile.add(key);
+        var _ = MasterKeyFile.add(key);
         cluster = TestCluster.start(
                 directory.resolve("data"),
                 1,
@@ -49,7 +49,7 @@ final class AuditedNode implements AutoCloseable {
      */
     List<JsonNode> newLines() throws IOException {
         String marker = "marker-" + ++markers + "-end";
-        var unused = QuotasGrpc.newBlockingStub(permissions.as("root"))
+        var _ = QuotasGrpc.newBlockingStub(permissions.as("root"))
                 .setQuota(SetQuotaRequest.newBuilder().setNamespace(marker).build());
         TestCluster.await("the audit line of " + marker, () -> {
             String text = text();

@@ -60,7 +60,7 @@ class GrpcPermissionMatrixTest extends OneNode {
     }
 
     private static void put(Channel channel, String key) {
-        var unused = KVGrpc.newBlockingStub(channel)
+        var _ = KVGrpc.newBlockingStub(channel)
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build());

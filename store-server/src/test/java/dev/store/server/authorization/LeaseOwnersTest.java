@@ -155,7 +155,7 @@ class LeaseOwnersTest extends OneNode {
     @Test
     void aDeploymentToolDeregistersAnInstanceThatAnotherPrincipalRegistered() {
         permissions.role("deploy", write(AccessKind.ACCESS_KIND_SERVICES, "a")).token("deploy", "deploy");
-        var unused = DiscoveryGrpc.newBlockingStub(a)
+        var _ = DiscoveryGrpc.newBlockingStub(a)
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService("a-api")
@@ -199,7 +199,7 @@ class LeaseOwnersTest extends OneNode {
     }
 
     private void mode(AccessMode mode) {
-        var unused = AccessGrpc.newBlockingStub(permissions.as("root"))
+        var _ = AccessGrpc.newBlockingStub(permissions.as("root"))
                 .setAccessMode(SetAccessModeRequest.newBuilder().setMode(mode).build());
     }
 
@@ -248,7 +248,7 @@ class LeaseOwnersTest extends OneNode {
     }
 
     private static void put(Channel by, String key, long lease) {
-        var unused = KVGrpc.newBlockingStub(by)
+        var _ = KVGrpc.newBlockingStub(by)
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))

@@ -297,12 +297,12 @@ class NoLeaksTest extends OneNode {
     }
 
     private void range(Range.Builder range) {
-        var unused = KVGrpc.newBlockingStub(tenant)
+        var _ = KVGrpc.newBlockingStub(tenant)
                 .range(RangeRequest.newBuilder().setRange(range).build());
     }
 
     private void publish(ConfigKey key, String content) {
-        var unused = ConfigGrpc.newBlockingStub(root)
+        var _ = ConfigGrpc.newBlockingStub(root)
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(key)
@@ -315,7 +315,7 @@ class NoLeaksTest extends OneNode {
     }
 
     private static void put(Channel by, String key, long leaseId) {
-        var unused = KVGrpc.newBlockingStub(by)
+        var _ = KVGrpc.newBlockingStub(by)
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))

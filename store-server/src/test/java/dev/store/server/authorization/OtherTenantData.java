@@ -153,7 +153,7 @@ final class OtherTenantData {
                         .setValue(bytes(MARKER))
                         .build())
                 .getToken());
-        var unusedLatch = LocksGrpc.newBlockingStub(victim)
+        var _ = LocksGrpc.newBlockingStub(victim)
                 .createLatch(CreateLatchRequest.newBuilder()
                         .setNamespace(namespace)
                         .setName(name)
@@ -161,19 +161,19 @@ final class OtherTenantData {
                         .setLeaseId(lease)
                         .build());
         var config = ConfigGrpc.newBlockingStub(victim);
-        var unusedSchema = config.setSchema(ConfigSetSchemaRequest.newBuilder()
+        var _ = config.setSchema(ConfigSetSchemaRequest.newBuilder()
                 .setNamespace(namespace)
                 .setGroup(name)
                 .setName(MARKER)
                 .setSchema(bytes("{\"title\":\"" + MARKER + "\"}"))
                 .build());
         publish(namespace, name, "gray", "a: " + MARKER);
-        var unusedGray = config.startGray(ConfigStartGrayRequest.newBuilder()
+        var _ = config.startGray(ConfigStartGrayRequest.newBuilder()
                 .setNamespace(namespace)
                 .setDraft(draft(name, "gray", "b: " + MARKER))
                 .setRule(ConfigGrayRule.newBuilder().addInstances(MARKER))
                 .build());
-        var unusedRequest = ReviewGrpc.newBlockingStub(victim)
+        var _ = ReviewGrpc.newBlockingStub(victim)
                 .submit(ReviewSubmitRequest.newBuilder()
                         .setNamespace(namespace)
                         .setChange(ReviewChange.newBuilder()
@@ -285,7 +285,7 @@ final class OtherTenantData {
     }
 
     private void put(String namespace, String key, String value, long lease) {
-        var unused = KVGrpc.newBlockingStub(writerOf(value))
+        var _ = KVGrpc.newBlockingStub(writerOf(value))
                 .put(PutRequest.newBuilder()
                         .setNamespace(namespace)
                         .setPut(Put.newBuilder()
@@ -309,13 +309,13 @@ final class OtherTenantData {
                         .setReported(ReportedCheck.getDefaultInstance())
                         .setInitial(HealthStatus.HEALTH_STATUS_PASSING));
         var discovery = DiscoveryGrpc.newBlockingStub(writerOf(value));
-        var unused = discovery.register(RegisterRequest.newBuilder()
+        var _ = discovery.register(RegisterRequest.newBuilder()
                 .setNamespace(namespace)
                 .setInstance(instance)
                 .build());
         if (name.equals(MARKER)) {
             // An id that can be guessed, of a service whose name cannot.
-            unused = discovery.register(RegisterRequest.newBuilder()
+            var _ = discovery.register(RegisterRequest.newBuilder()
                     .setNamespace(namespace)
                     .setInstance(instance.setNode("127.0.0.1").setId(TENANT))
                     .build());
@@ -323,7 +323,7 @@ final class OtherTenantData {
     }
 
     private void publish(String namespace, String group, String name, String content) {
-        var unused = ConfigGrpc.newBlockingStub(writerOf(content))
+        var _ = ConfigGrpc.newBlockingStub(writerOf(content))
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDrafts(draft(group, name, content))

@@ -72,7 +72,7 @@ final class ResponseCollector implements AutoCloseable {
         slots.acquireUninterruptibly();
         Probe probe = new Probe(route, request);
         probes.add(probe);
-        var unused = probe.responded
+        var _ = probe.responded
                 .copy()
                 .completeOnTimeout(false, SILENCE_MS, TimeUnit.MILLISECONDS)
                 .thenRun(slots::release);

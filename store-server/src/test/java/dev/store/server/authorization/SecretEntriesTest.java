@@ -129,7 +129,7 @@ class SecretEntriesTest {
     }
 
     private static void startCanary(String entry, String content, boolean secret) {
-        var unused = editor.startGray(ConfigStartGrayRequest.newBuilder()
+        var _ = editor.startGray(ConfigStartGrayRequest.newBuilder()
                 .setDraft(SecretEncoding.encode(draft(entry, content, secret)))
                 .setRule(ConfigGrayRule.newBuilder().setPercent(100))
                 .build());
@@ -196,7 +196,7 @@ class SecretEntriesTest {
     @Test
     void anAutomaticAbortIsAuditedWithoutTheSubscribersError() throws Exception {
         ConfigKey key = key("aborted/db");
-        var unused = editor.startGray(ConfigStartGrayRequest.newBuilder()
+        var _ = editor.startGray(ConfigStartGrayRequest.newBuilder()
                 .setDraft(draft("aborted/db", CONTENT, true))
                 .setRule(ConfigGrayRule.newBuilder().setPercent(100))
                 .setAutoAbort(1)
@@ -251,7 +251,7 @@ class SecretEntriesTest {
         assertThat(http("root", "/metrics").body())
                 .contains("store_config_entries")
                 .doesNotContain(MARKER);
-        var unused = node.newLines();
+        var _ = node.newLines();
         for (Path place : List.of(directory, unpackBackup(backup))) {
             List<String> files = contents(place);
             assertThat(files.stream().anyMatch(text -> text.contains("plain-control")))
@@ -304,7 +304,7 @@ class SecretEntriesTest {
     void everyReadOfTheContentIsAudited() throws Exception {
         publish(root, "audited/db", CONTENT, true);
         publish(root, "audited/app", "url: ${audited/db:password}", false);
-        var unused = node.newLines();
+        var _ = node.newLines();
 
         ConfigDiffRequest.Builder diff = ConfigDiffRequest.newBuilder().setKey(key("audited/db"));
         assertThat(root.diff(diff.build()).getMasked()).isTrue();
@@ -368,9 +368,9 @@ class SecretEntriesTest {
         ConfigEndGrayRequest end =
                 ConfigEndGrayRequest.newBuilder().setKey(key(entry)).build();
         startCanary(entry, "a: 3", false);
-        var unused = editor.abortGray(end);
+        var _ = editor.abortGray(end);
         startCanary(entry, "a: 4", false);
-        unused = editor.promoteGray(end);
+        var _ = editor.promoteGray(end);
         assertThat(content(entry)).isEqualTo("a: 4");
         var deleted = editor.delete(ConfigDeleteRequest.newBuilder()
                 .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry)))

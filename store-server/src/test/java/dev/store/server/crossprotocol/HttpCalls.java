@@ -32,7 +32,7 @@ final class HttpCalls {
     }
 
     void send(String method, String path, String body) throws IOException, InterruptedException {
-        var unused = checked(path, response(method, path, body));
+        var _ = checked(path, response(method, path, body));
     }
 
     private HttpResponse<String> response(String method, String path, String body)

@@ -121,7 +121,7 @@ class NamespaceDeletionTest {
     @Test
     void onlyAnAdministratorRemovesTheQuota() {
         publish("limited", List.of("g/a"));
-        var unused = QuotasGrpc.newBlockingStub(root)
+        var _ = QuotasGrpc.newBlockingStub(root)
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("limited")
                         .setQuota(Quota.newBuilder().setBytes(1))

@@ -228,7 +228,7 @@ class SharedRegistryTest {
 
         @Override
         public void register(String service) {
-            var unused = node().discovery()
+            var _ = node().discovery()
                     .register(RegisterRequest.newBuilder()
                             .setInstance(Instance.newBuilder()
                                     .setService(service)
@@ -244,7 +244,7 @@ class SharedRegistryTest {
         }
 
         private void report(String service, HealthStatus status) {
-            var unused = node().discovery()
+            var _ = node().discovery()
                     .updateCheck(UpdateCheckRequest.newBuilder()
                             .setRef(ref(service))
                             .setCheck("disk")
@@ -264,7 +264,7 @@ class SharedRegistryTest {
 
         @Override
         public void remove(String service) {
-            var unused = node().discovery()
+            var _ = node().discovery()
                     .deregister(
                             DeregisterRequest.newBuilder().setRef(ref(service)).build());
         }
@@ -342,7 +342,7 @@ class SharedRegistryTest {
 
     private static void comesAndGoes(String service, InstanceRegistrar registrar) throws Exception {
         // Otherwise the protection threshold would keep the only instance of a service visible while it is unhealthy.
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .setPolicy(SetPolicyRequest.newBuilder()
                         .setService(service)
                         .setPolicy(ServicePolicy.newBuilder().setProtectPercent(0))

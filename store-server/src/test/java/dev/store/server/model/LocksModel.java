@@ -153,7 +153,7 @@ final class LocksModel implements Model {
         if (random.nextBoolean()) {
             lock.close();
         } else {
-            var unused = lock.unlock();
+            var _ = lock.unlock();
         }
     }
 
@@ -162,7 +162,7 @@ final class LocksModel implements Model {
         for (int i = 0; i < 3; i++) {
             try (StoreClient process = environment.another()) {
                 LockSpec spec = kinds.iterator().next().of(name).ttl(Duration.ofSeconds(2));
-                var unused = process.locks().lock(spec);
+                var _ = process.locks().lock(spec);
                 Model.pause(random, 100);
             }
         }

@@ -49,7 +49,7 @@ public final class CallerKinds {
                         .setTtlMs(3_600_000)
                         .build())
                 .getLeaseId();
-        var unused = KVGrpc.newBlockingStub(permissions.as("root"))
+        var _ = KVGrpc.newBlockingStub(permissions.as("root"))
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("leased"))

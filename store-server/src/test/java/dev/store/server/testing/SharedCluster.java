@@ -55,7 +55,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterAllCallback
             return Map.of();
         }
         Path key = directory.resolve("master.key");
-        var unused = MasterKeyFile.add(key);
+        var _ = MasterKeyFile.add(key);
         return Map.of("secrets.key-file", key.toString());
     }
 

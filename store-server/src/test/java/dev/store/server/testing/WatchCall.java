@@ -28,14 +28,14 @@ public final class WatchCall implements ClientResponseObserver<WatchRequest, Wat
     /** Opens a stream that reads all responses. */
     public static WatchCall open(TestCluster.Node node) {
         WatchCall call = new WatchCall(true);
-        var unused = node.watch().watch(call);
+        var _ = node.watch().watch(call);
         return call;
     }
 
     /** Opens a stream that reads one response, and then only as many as {@link #read} requests. */
     public static WatchCall openStalled(TestCluster.Node node) {
         WatchCall call = new WatchCall(false);
-        var unused = node.watch().watch(call);
+        var _ = node.watch().watch(call);
         call.read(1);
         return call;
     }

@@ -40,7 +40,7 @@ final class StoreExtension implements BeforeAllCallback, BeforeEachCallback, Par
     @Override
     public void beforeAll(ExtensionContext context) {
         // Starts the cluster here, so that the time does not count against the timeout of the first test.
-        var unused = cluster(context);
+        var _ = cluster(context);
     }
 
     @Override

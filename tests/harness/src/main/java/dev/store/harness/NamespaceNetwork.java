@@ -182,8 +182,8 @@ public final class NamespaceNetwork implements Network {
     public void heal() {
         for (String node : List.copyOf(hosts.keySet())) {
             // The command fails harmlessly if there is no filter.
-            boolean unused = Shell.succeeds("tc", "filter", "del", "dev", port(node), "ingress");
-            boolean unusedToo = Shell.succeeds("tc", "filter", "del", "dev", port(node), "egress");
+            boolean _ = Shell.succeeds("tc", "filter", "del", "dev", port(node), "ingress");
+            boolean _ = Shell.succeeds("tc", "filter", "del", "dev", port(node), "egress");
         }
     }
 
@@ -199,13 +199,13 @@ public final class NamespaceNetwork implements Network {
         List<String> nodes = new ArrayList<>(hosts.keySet());
         nodes.forEach(this::remove);
         hosts.clear();
-        boolean unused = Shell.succeeds("ip", "link", "del", bridge);
+        boolean _ = Shell.succeeds("ip", "link", "del", bridge);
     }
 
     private void remove(String node) {
-        boolean unused = Shell.succeeds("ip", "netns", "del", space(node));
+        boolean _ = Shell.succeeds("ip", "netns", "del", space(node));
         // Deleting the namespace also deletes this end of the veth pair, but only after the kernel's cleanup.
-        boolean unusedToo = Shell.succeeds("ip", "link", "del", port(node));
+        boolean _ = Shell.succeeds("ip", "link", "del", port(node));
     }
 
     private void filter(Node node, String direction, String program) {

@@ -74,7 +74,7 @@ public record PreparedState(Path directory) {
             fill(cluster, keys, (int) (stateBytes / keys));
             cluster.awaitReady(Await.TIMEOUT);
             for (Node node : cluster.nodes()) {
-                int unused = node.terminate(Await.TIMEOUT);
+                int _ = node.terminate(Await.TIMEOUT);
                 DirectoryCopy.copy(node.data(), state.directory.resolve(node.name()));
             }
             Files.createFile(state.directory.resolve(COMPLETE));

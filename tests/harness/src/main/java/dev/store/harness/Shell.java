@@ -60,7 +60,7 @@ public final class Shell {
     /** Runs a command and returns whether it exited with code 0. */
     public static boolean succeeds(String... command) {
         try {
-            String unused = run(command);
+            String _ = run(command);
             return true;
         } catch (HarnessException e) {
             return false;

@@ -105,7 +105,7 @@ public final class SimulatedDisk implements AutoCloseable {
         try (FileChannel channel = FileChannel.open(filler, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (true) {
                 block.clear();
-                int unused = channel.write(block);
+                int _ = channel.write(block);
             }
         } catch (IOException e) {
             if (mount.toFile().getUsableSpace() > MIB) {
@@ -159,7 +159,7 @@ public final class SimulatedDisk implements AutoCloseable {
         ByteBuffer bytes = ByteBuffer.allocate(CANARY_BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (bytes.hasRemaining()) {
-                int unused = channel.write(bytes);
+                int _ = channel.write(bytes);
             }
             if (sync) {
                 channel.force(true);

@@ -57,7 +57,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
 
     private void plan() {
         if (!thread.isShutdown() && planned.compareAndSet(false, true)) {
-            var unused = thread.schedule(this::refresh, GATHER_MS, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::refresh, GATHER_MS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -59,7 +59,7 @@ final class EntryResource extends ConfigDataResource {
 
     @Override
     public int hashCode() {
-        return Objects.hash(entries);
+        return entries.hashCode();
     }
 
     @Override

@@ -95,10 +95,10 @@ final class AutoRegistration
         }
         Threads started = new Threads(DaemonThread.named("store-registration"), DaemonThread.named("store-health"));
         threads = started;
-        var unusedRetries =
+        var _ =
                 started.registration.scheduleWithFixedDelay(this::synchronize, 0, RETRY_SECONDS, TimeUnit.SECONDS);
         long interval = healthInterval.isZero() ? 5_000 : healthInterval.toMillis();
-        var unusedChecks =
+        var _ =
                 started.health.scheduleWithFixedDelay(this::checkHealth, interval, interval, TimeUnit.MILLISECONDS);
         readinessChanged();
     }

@@ -94,7 +94,7 @@ class DiscoveryAutoConfiguration {
                 DiscoveryProperties settings,
                 ApplicationContext context) {
             // Listeners run in the order of their creation, and the health endpoint must see a new readiness first.
-            var unused = context.getBeanProvider(ApplicationAvailability.class).getIfUnique();
+            var _ = context.getBeanProvider(ApplicationAvailability.class).getIfUnique();
             return new AutoRegistration(registry, own, settings.ttl(), context);
         }
     }

@@ -32,7 +32,7 @@ final class HeartbeatPublisher implements SmartLifecycle {
     public void start() {
         ScheduledExecutorService started = DaemonThread.named("store-discovery-events");
         thread = started;
-        var unused = started.scheduleWithFixedDelay(this::publishIfChanged, 1, 1, TimeUnit.SECONDS);
+        var _ = started.scheduleWithFixedDelay(this::publishIfChanged, 1, 1, TimeUnit.SECONDS);
     }
 
     private void publishIfChanged() {

@@ -80,7 +80,7 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
     /** Asks the cluster while it responds, so that a caller sees its own registrations. */
     CompletableFuture<List<String>> list() {
         if (started.compareAndSet(false, true)) {
-            var unused = loaded.completeOnTimeout(
+            var _ = loaded.completeOnTimeout(
                     null, known.isEmpty() ? timeout.toMillis() : WAIT_MILLIS, TimeUnit.MILLISECONDS);
             open();
         }

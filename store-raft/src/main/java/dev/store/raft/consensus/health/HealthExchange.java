@@ -44,7 +44,7 @@ final class HealthExchange {
         Peer peer = peers.computeIfAbsent(id, first -> new Peer());
         peer.checked(replicates.test(id));
         long start = System.nanoTime();
-        var unused = clients.at(address).exchangeHealth(own).whenComplete((report, failure) -> {
+        var _ = clients.at(address).exchangeHealth(own).whenComplete((report, failure) -> {
             if (failure == null && report.getMember().equals(id)) {
                 peer.responded(System.nanoTime() - start);
                 peer.reported(report);

@@ -61,7 +61,7 @@ public final class HeartbeatTrouble {
     public <T> CompletableFuture<T> observe(CompletableFuture<T> call) {
         Object token = new Object();
         calls.put(token, checks);
-        var unused = call.whenComplete((reply, failure) -> calls.remove(token));
+        var _ = call.whenComplete((reply, failure) -> calls.remove(token));
         return call;
     }
 

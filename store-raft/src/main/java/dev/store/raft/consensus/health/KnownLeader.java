@@ -56,7 +56,7 @@ final class KnownLeader {
 
     /** Checks for contact. One thread calls this periodically. */
     void check() {
-        var unused = sinceContact();
+        var _ = sinceContact();
         boolean overdue = isOverdue();
         if (overdue && !lost) {
             LOG.warn(

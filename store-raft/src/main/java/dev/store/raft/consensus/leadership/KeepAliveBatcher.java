@@ -1,5 +1,6 @@
 package dev.store.raft.consensus.leadership;
 
+import java.util.Collections;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.raft.v1.KeepAliveReply;
@@ -126,7 +127,7 @@ public final class KeepAliveBatcher {
             due = true;
         } else if (!lingering) {
             lingering = true;
-            var unused = timer.schedule(() -> send(lingered()), leftNanos, TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(() -> send(lingered()), leftNanos, TimeUnit.NANOSECONDS);
         }
         return nextRound();
     }
@@ -161,7 +162,7 @@ public final class KeepAliveBatcher {
             round.add(new Call(namespace, all.subList(0, fitting)));
         }
         due = !waiting.isEmpty();
-        return round;
+        return Collections.unmodifiableList(round);
     }
 
     private static int fitting(List<Waiting> all) {
@@ -183,7 +184,7 @@ public final class KeepAliveBatcher {
         ScheduledFuture<?> overtaking = timer.isShutdown()
                 ? null
                 : timer.schedule(() -> over.complete(true), overtakenAfter.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedNext = over.thenRun(() -> {
+        var _ = over.thenRun(() -> {
             if (overtaking != null) {
                 overtaking.cancel(false);
             }
@@ -191,7 +192,7 @@ public final class KeepAliveBatcher {
         });
         AtomicInteger unanswered = new AtomicInteger(round.size());
         for (Call call : round) {
-            var unused = leader.apply(call.namespace, call.leaseIds()).whenComplete((reply, failure) -> {
+            var _ = leader.apply(call.namespace, call.leaseIds()).whenComplete((reply, failure) -> {
                 // Send the next round first, so that it is in flight while these keepalives are completed.
                 if (unanswered.decrementAndGet() == 0) {
                     over.complete(true);

@@ -96,7 +96,7 @@ final class LeaderCalls {
 
     private void scheduleLeaderCheck() {
         if (!watched.get() && !timer.isShutdown() && watched.compareAndSet(false, true)) {
-            var unused = timer.schedule(this::checkLeader, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::checkLeader, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -160,7 +160,7 @@ final class LeaderCalls {
             if (!target.local() && !response.isDone()) {
                 watch(this);
             }
-            var unused = response.whenComplete((value, failure) -> {
+            var _ = response.whenComplete((value, failure) -> {
                 if (failure == null) {
                     // A response is valid even if the call was meanwhile sent to another leader.
                     remoteCalls.remove(this);
@@ -229,7 +229,7 @@ final class LeaderCalls {
                                         ErrorCode.NO_LEADER, "the leader cannot be reached: " + error.getMessage())
                                 : error);
             } else if (!result.isDone()) {
-                var unused = timer.schedule(this::attempt, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = timer.schedule(this::attempt, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 

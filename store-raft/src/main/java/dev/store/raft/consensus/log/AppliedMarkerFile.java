@@ -58,7 +58,7 @@ public final class AppliedMarkerFile implements AutoCloseable {
         }
         try {
             buffer.clear().putLong(term).putLong(index);
-            int unused = file.write(buffer.putInt(checksum(buffer)).flip(), 0);
+            int _ = file.write(buffer.putInt(checksum(buffer)).flip(), 0);
         } catch (IOException e) {
             LOG.debug("cannot record the applied index", e);
         }

@@ -1,5 +1,6 @@
 package dev.store.raft.consensus.log;
 
+import java.util.Collections;
 import dev.store.raft.consensus.datadir.RaftIds;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +60,7 @@ public final class RaftMetadata {
                     LogEntryProto.parseFrom(in).getConfigurationEntry().getPeersList()) {
                 voters.put(RaftIds.name(peer.getId().toStringUtf8()), peer.getClientAddress());
             }
-            return voters;
+            return Collections.unmodifiableMap(voters);
         } catch (IOException e) {
             return Map.of();
         }

@@ -42,7 +42,7 @@ final class JoinerProbe {
         }
         // The timeout applies to a copy, so that it does not complete the future that belongs to the RPC client.
         long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-        var unused = standing.copy().orTimeout(left, TimeUnit.MILLISECONDS).whenComplete((response, failure) -> {
+        var _ = standing.copy().orTimeout(left, TimeUnit.MILLISECONDS).whenComplete((response, failure) -> {
             if (failure == null) {
                 found(joiner, response.member(), id);
             } else if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS) < deadline) {

@@ -51,7 +51,7 @@ final class MemberReplacer {
         successors.keySet().retainAll(unresponsive.stream().map(RaftPeer::getId).toList());
         List<RaftPeer> replaceable =
                 unresponsive.stream().filter(this::findSuccessor).toList();
-        var unused = reconfiguration.cancelIf(
+        var _ = reconfiguration.cancelIf(
                 staging -> staging.isReplacement()
                         && !successors.containsValue(staging.joiner().getId()),
                 "a change of the node at its address");

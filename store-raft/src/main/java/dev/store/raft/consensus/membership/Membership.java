@@ -184,7 +184,7 @@ public final class Membership {
     }
 
     private void finish(CompletableFuture<Void> change) {
-        var unused = change.whenComplete((done, failure) -> {
+        var _ = change.whenComplete((done, failure) -> {
             updatingAddresses.set(false);
             if (failure != null) {
                 LOG.info(

@@ -61,13 +61,13 @@ public final class MembershipUpkeep {
     /** Starts the periodic tasks, after Ratis has started and read the configuration. */
     public void start() {
         relocation.started();
-        var unused = executor.scheduleWithFixedDelay(this::check, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
+        var _ = executor.scheduleWithFixedDelay(this::check, EVERY_MS, EVERY_MS, TimeUnit.MILLISECONDS);
         decideSoon();
     }
 
     private void decideSoon() {
         if (emptyStart.isUndecided() && !executor.isShutdown()) {
-            var unused = executor.schedule(this::decide, UNDECIDED_EVERY_MS, TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(this::decide, UNDECIDED_EVERY_MS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -100,7 +100,7 @@ final class Reconfiguration {
     /** Cancels a matching change, and keeps replacements from starting for a moment. */
     synchronized void preempt(Predicate<Staging> matches, String reason) {
         noReplacementBeforeNanos = System.nanoTime() + REPLACEMENT_DELAY.toNanos();
-        var unused = cancelIf(matches, reason);
+        var _ = cancelIf(matches, reason);
     }
 
     /** The error for a request that has to wait for the change in progress. */
@@ -211,7 +211,7 @@ final class Reconfiguration {
                             appendNoOp.run();
                             keepMoving(change, started);
                             if (started != null && started.isStuck(responseTimeout) && !change.isDone()) {
-                                var unused = started.abort(null);
+                                var _ = started.abort(null);
                                 // The node may have moved to another address of its name; the next attempt must find
                                 // it.
                                 raft.routes().reconnect(started.joiner().getId());

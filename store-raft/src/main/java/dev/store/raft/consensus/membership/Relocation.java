@@ -179,7 +179,7 @@ final class Relocation {
         endpoints.announced(self, here);
         for (RaftPeer member : members) {
             if (!member.getId().equals(raft.self())) {
-                var unused = announce(endpoints.exactlyAt(endpoints.of(member).client()), here);
+                var _ = announce(endpoints.exactlyAt(endpoints.of(member).client()), here);
             }
         }
     }

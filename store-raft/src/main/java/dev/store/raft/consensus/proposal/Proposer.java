@@ -232,7 +232,7 @@ public final class Proposer implements AutoCloseable {
                 return;
             }
             try {
-                long unused = work.awaitNanos(nanos);
+                long _ = work.awaitNanos(nanos);
             } catch (InterruptedException e) {
                 // No code interrupts this thread, and an interrupt would only shorten the wait.
             }

@@ -129,6 +129,7 @@ public final class AppliedIndex {
                                 null));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private CompletableFuture<Void> await(
             PriorityQueue<Waiter> queue, long target, boolean brief, Duration timeout, Supplier<StoreException> error) {
         Waiter waiter = new Waiter(target, new CompletableFuture<>(), brief);
@@ -157,7 +158,7 @@ public final class AppliedIndex {
                 },
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
-        var unused = waiter.future().whenComplete((ok, failure) -> expiry.cancel(false));
+        var _ = waiter.future().whenComplete((ok, failure) -> expiry.cancel(false));
         return waiter.future();
     }
 

@@ -111,7 +111,7 @@ public final class LinearizableReads {
         if (!response.isDone()) {
             watch(round);
         }
-        var unused = response.whenComplete((index, failure) -> {
+        var _ = response.whenComplete((index, failure) -> {
             cancelTimeoutCheck(round);
             if (failure == null) {
                 succeeded(round, index);
@@ -136,7 +136,7 @@ public final class LinearizableReads {
             round.index = index;
             watch(round);
         }
-        var unused = reached.whenComplete((done, failure) -> {
+        var _ = reached.whenComplete((done, failure) -> {
             cancelTimeoutCheck(round);
             round.readers.forEach(reader -> {
                 if (failure == null) {
@@ -215,7 +215,7 @@ public final class LinearizableReads {
         if (passing && !timer.isShutdown()) {
             requeue(round, error);
             // The round stays current during the pause, so that no call is sent meanwhile while there is no leader.
-            var unused = timer.schedule(() -> next(round, overtakenAfterMs), PAUSE_MS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> next(round, overtakenAfterMs), PAUSE_MS, TimeUnit.MILLISECONDS);
         } else {
             next(round, overtakenAfterMs);
             round.readers.forEach(reader -> reader.fresh.completeExceptionally(error));

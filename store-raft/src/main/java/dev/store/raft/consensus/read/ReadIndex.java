@@ -176,7 +176,7 @@ public final class ReadIndex {
             chosen = round == running ? choose(probe, allVoters) : List.of();
         }
         for (String voter : chosen) {
-            var unused = voters.apply(voter)
+            var _ = voters.apply(voter)
                     .whenComplete(
                             (memberTerm, failure) -> onResponse(probe, voter, failure == null ? memberTerm : null));
         }
@@ -238,7 +238,7 @@ public final class ReadIndex {
 
     /** Appends a no-op entry to confirm a round, and the reads that are queued behind it. */
     private void confirmByLog(LogConfirmation confirmation) {
-        var unused = log.get().whenComplete((done, failure) -> {
+        var _ = log.get().whenComplete((done, failure) -> {
             Round next = null;
             synchronized (lock) {
                 confirmation.round.entries--;
@@ -271,7 +271,7 @@ public final class ReadIndex {
     private void watch() {
         if (!watched && !timer.isShutdown()) {
             watched = true;
-            var unused = timer.schedule(this::checkRound, ALL_AFTER_MS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::checkRound, ALL_AFTER_MS, TimeUnit.MILLISECONDS);
         }
     }
 

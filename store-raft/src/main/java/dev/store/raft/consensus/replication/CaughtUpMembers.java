@@ -30,7 +30,7 @@ public final class CaughtUpMembers {
         for (LogAppender appender : appenders.of(division.get().getRaftConf())) {
             FollowerInfo follower = appender.getFollower();
             if (appender.getLeaderState().isFollowerBootstrapping(follower)) {
-                Object unused = RatisInternals.call(follower, "catchUp");
+                Object _ = RatisInternals.call(follower, "catchUp");
             }
         }
     }

@@ -94,7 +94,7 @@ public final class CommitNotifier {
         }
         if (!allNotified && !timer.isShutdown()) {
             long next = Math.min(2 * delayMs, MAX_BACKOFF_FACTOR * FIRST_RETRY_MS);
-            var unused = timer.schedule(() -> notifyFollowers(notification, next), next, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> notifyFollowers(notification, next), next, TimeUnit.MILLISECONDS);
         }
     }
 

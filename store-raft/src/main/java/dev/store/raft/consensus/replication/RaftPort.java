@@ -80,7 +80,6 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
 
     public RaftPort(
             ReplicaOptions options,
-            Path raftDirectory,
             Appenders appenders,
             StateMachine machine,
             MemberClients others,
@@ -114,7 +113,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(groupId, peers))
-                .setProperties(elections.atStart(RaftSettings.of(options, raftDirectory.toFile())))
+                .setProperties(elections.atStart(RaftSettings.of(options, DataDirectory.raftDirectory(options.dataDirectory()).toFile())))
                 .setParameters(parameters)
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -259,7 +258,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         } finally {
             submitting.remove(callId);
         }
-        var unused = reply.whenComplete((response, failure) -> {
+        var _ = reply.whenComplete((response, failure) -> {
             if (failure != null) {
                 batch.failed(ReplicaException.describe(failure));
             } else if (!response.isSuccess()) {

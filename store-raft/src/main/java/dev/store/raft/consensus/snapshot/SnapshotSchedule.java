@@ -86,7 +86,7 @@ public final class SnapshotSchedule {
         progress.flush();
         setInFlight(true);
         try {
-            var unused = SnapshotRequests.take(ratis).whenComplete((reply, failure) -> {
+            var _ = SnapshotRequests.take(ratis).whenComplete((reply, failure) -> {
                 setInFlight(false);
                 if (failure != null || !reply.isSuccess()) {
                     LOG.warn(

@@ -109,7 +109,7 @@ public final class DurableAppends {
                     isOldDuplicate(request, before) ? confirm(request) : follower.append(request);
             boolean wrote = !Objects.equals(before, follower.lastEntry());
             long write = wrote ? ++writesStarted : writesStarted;
-            var unused = appended.whenComplete((reply, failure) -> {
+            var _ = appended.whenComplete((reply, failure) -> {
                 if (failure != null) {
                     result.completeExceptionally(failure);
                 } else {

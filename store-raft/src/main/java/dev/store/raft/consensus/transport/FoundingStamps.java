@@ -112,24 +112,13 @@ public final class FoundingStamps implements ClientInterceptor {
     /** Returns a request with this member's id. */
     @SuppressWarnings("unchecked")
     <Q> Q stamp(Q message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            return (Q) append.toBuilder()
-                    .setServerRequest(header(append.getServerRequest()))
-                    .build();
-        } else if (message instanceof RequestVoteRequestProto vote) {
-            return (Q) vote.toBuilder()
-                    .setServerRequest(header(vote.getServerRequest()))
-                    .build();
-        } else if (message instanceof InstallSnapshotRequestProto part) {
-            return (Q) part.toBuilder()
-                    .setServerRequest(header(part.getServerRequest()))
-                    .build();
-        } else if (message instanceof StartLeaderElectionRequestProto election) {
-            return (Q) election.toBuilder()
-                    .setServerRequest(header(election.getServerRequest()))
-                    .build();
-        }
-        return message;
+        return (Q) switch (message) {
+case AppendEntriesRequestProto append -> append.toBuilder().setServerRequest(header(append.getServerRequest())).build();
+case RequestVoteRequestProto vote -> vote.toBuilder().setServerRequest(header(vote.getServerRequest())).build();
+case InstallSnapshotRequestProto part -> part.toBuilder().setServerRequest(header(part.getServerRequest())).build();
+case StartLeaderElectionRequestProto election -> election.toBuilder().setServerRequest(header(election.getServerRequest())).build();
+default -> message;
+};
     }
 
     @Override

@@ -82,6 +82,7 @@ final class LinkNegotiator implements ProtocolNegotiator {
 
         /** Holds back the event that starts gRPC's negotiation. */
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event != InternalProtocolNegotiationEvent.getDefault()) {
                 super.userEventTriggered(context, event);

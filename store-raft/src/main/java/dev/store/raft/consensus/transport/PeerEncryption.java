@@ -120,6 +120,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
 
         /** Holds back the event that starts gRPC's negotiation, because it fires before any bytes have arrived. */
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event != InternalProtocolNegotiationEvent.getDefault()) {
                 super.userEventTriggered(context, event);
@@ -134,7 +135,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
             boolean speaksTls = SslHandler.isEncrypted(bytes, false);
             if (!speaksTls && !tls.acceptsPlaintext()) {
                 bytes.skipBytes(bytes.readableBytes());
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             context.pipeline().addAfter(context.name(), null, (speaksTls ? now().negotiator : plain).newHandler(grpc));
@@ -154,7 +155,7 @@ public final class PeerEncryption implements ProtocolNegotiator {
         MemberTls.Connection connection = tls.onAccepted("raft " + channel.remoteAddress(), () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
-            var unused = first == null ? channel.close() : first.close();
+            var _ = first == null ? channel.close() : first.close();
         });
         handshake.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {

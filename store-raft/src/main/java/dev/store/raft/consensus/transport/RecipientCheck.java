@@ -206,17 +206,13 @@ public final class RecipientCheck implements ServerInterceptor {
 
     /** The header that all requests between members have; null for a client's request. */
     private static @Nullable RaftRpcRequestProto request(Object message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            return append.getServerRequest();
-        } else if (message instanceof RequestVoteRequestProto vote) {
-            return vote.getServerRequest();
-        } else if (message instanceof InstallSnapshotRequestProto snapshot) {
-            return snapshot.getServerRequest();
-        } else if (message instanceof StartLeaderElectionRequestProto election) {
-            return election.getServerRequest();
-        } else if (message instanceof ReadIndexRequestProto read) {
-            return read.getServerRequest();
-        }
-        return null;
+        return switch (message) {
+case AppendEntriesRequestProto append -> append.getServerRequest();
+case RequestVoteRequestProto vote -> vote.getServerRequest();
+case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+case StartLeaderElectionRequestProto election -> election.getServerRequest();
+case ReadIndexRequestProto read -> read.getServerRequest();
+default -> null;
+};
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.raft.keyspace.mvcc;
 
+import java.util.Collections;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -62,7 +63,7 @@ final class DeletedRanges {
         if (ORDER.compare(from, range.end()) < 0) {
             rest.add(new KeyRange(from, range.end()));
         }
-        return rest;
+        return Collections.unmodifiableList(rest);
     }
 
     /** Iterates over the records of a range that are not deleted. */

@@ -172,8 +172,7 @@ public final class StagedRecords implements RecordSource {
             if (!rowsValid) {
                 return 1;
             }
-            return direction
-                    * ByteString.unsignedLexicographicalComparator().compare(rows.scopedKey(), change.getKey());
+            return direction * Integer.signum(ByteString.unsignedLexicographicalComparator().compare(rows.scopedKey(), change.getKey()));
         }
 
         private void nextChange() {

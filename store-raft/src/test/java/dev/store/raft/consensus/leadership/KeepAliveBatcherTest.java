@@ -133,7 +133,7 @@ class KeepAliveBatcherTest {
     }
 
     private static void send(KeepAliveBatcher keepAlives, String namespace, List<Long> leaseIds) {
-        var unused = keepAlives.keepAlive(namespace, leaseIds);
+        var _ = keepAlives.keepAlive(namespace, leaseIds);
     }
 
     private void busy() {

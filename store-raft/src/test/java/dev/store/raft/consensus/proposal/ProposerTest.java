@@ -77,7 +77,7 @@ class ProposerTest {
 
     @Test
     void commandsThatArriveWhileAnEntryIsInFlightShareTheNextOne() throws Exception {
-        var unused = proposer.propose(put);
+        var _ = proposer.propose(put);
         PendingBatch first = nextEntry();
         List<CompletableFuture<CommandResult>> others = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -104,7 +104,7 @@ class ProposerTest {
     @Test
     void anIdlePeriodTriggersOneCommitNotification() throws Exception {
         for (int i = 0; i < 3; i++) {
-            var unused = proposer.propose(put);
+            var _ = proposer.propose(put);
             end(nextEntry());
             assertThat(settled.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         }
@@ -114,7 +114,7 @@ class ProposerTest {
     @Test
     void aFollowerWhoseLinkClosesDuringAnEntryIsNotifiedOfTheCommit() throws Exception {
         closingLinks = new CompletableFuture<>();
-        var unused = proposer.propose(put);
+        var _ = proposer.propose(put);
         PendingBatch entry = nextEntry();
         closingLinks.get(30, TimeUnit.SECONDS);
 
@@ -125,7 +125,7 @@ class ProposerTest {
 
     @Test
     void losingLeadershipRejectsCommandsQueuedBehindAnEntryInFlight() throws Exception {
-        var unused = proposer.propose(put);
+        var _ = proposer.propose(put);
         nextEntry();
         CompletableFuture<CommandResult> queued = proposer.propose(put);
         leadership.lose();

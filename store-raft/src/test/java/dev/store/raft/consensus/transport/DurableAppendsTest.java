@@ -39,7 +39,7 @@ class DurableAppendsTest {
     @Test
     void theFlushIndexDoesNotCountWhileATruncationIsQueued() {
         follower.term = 2;
-        var unused = send(2, 5);
+        var _ = send(2, 5);
         var again = send(2, 5);
         follower.complete(1);
         assertThat(again).as("the flush index 10 is that of the old entries").isNotDone();
@@ -121,7 +121,7 @@ class DurableAppendsTest {
 
     @Test
     void aWriteThatASnapshotHasDiscardedDoesNotBlockLaterOnes() {
-        var unused = send(1, 11);
+        var _ = send(1, 11);
         var later = send(1, 51);
         follower.flushIndex = 51;
         follower.complete(1);
@@ -155,11 +155,11 @@ class DurableAppendsTest {
         List<Integer> seenFromInside = new ArrayList<>();
         follower.insideAppend = () -> {
             follower.insideAppend = () -> {};
-            var unused = send(2, 11);
+            var _ = send(2, 11);
             seenFromInside.add(follower.requests.size());
         };
 
-        var unused = send(1, 11);
+        var _ = send(1, 11);
 
         assertThat(seenFromInside).containsExactly(1);
         assertThat(follower.requests).hasSize(2);

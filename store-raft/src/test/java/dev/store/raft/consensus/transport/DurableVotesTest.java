@@ -49,7 +49,7 @@ class DurableVotesTest {
             call.sendMessage(respond);
             return new Ignored<>();
         };
-        ServerCall.Listener<Q> unused =
+        ServerCall.Listener<Q> _ =
                 new DurableVotes(force).interceptCall(new RecordingCall<Q, A>(method, seen), new Metadata(), handler);
     }
 

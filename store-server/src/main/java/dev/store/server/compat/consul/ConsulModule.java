@@ -38,11 +38,11 @@ public final class ConsulModule implements ServerModule {
         monitor.start(services);
         PermanentSessions permanent = new PermanentSessions(context.replica(), context.reads());
         context.threads().every(PermanentSessions.INTERVAL, "Consul sessions without a TTL", () -> {
-            var unused = permanent.renew();
+            var _ = permanent.renew();
         });
         OrphanedFlags orphans = new OrphanedFlags(context.replica(), context.reads());
         context.threads().every(OrphanedFlags.INTERVAL, "Consul flags of deleted keys", () -> {
-            var unused = orphans.sweep();
+            var _ = orphans.sweep();
         });
         ports.http()
                 .add((routes, store) -> routes.addBelow(

@@ -133,7 +133,7 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
             ServiceRequestContext context, AggregatedHttpRequest httpRequest, ConsulRoutes.Match found) {
         Context.CancellableContext calls = Context.ROOT.withCancellation();
         // A client that disconnects cancels its pending calls.
-        var unused = context.log().whenComplete().thenRun(() -> calls.cancel(null));
+        var _ = context.log().whenComplete().thenRun(() -> calls.cancel(null));
         boolean[] pretty = {false};
         CompletableFuture<ConsulResponse> response;
         try {

@@ -62,7 +62,7 @@ final class StatusRoutes {
             if (index != 1) {
                 changed.complete(0L);
             }
-            var unused = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
+            var _ = request.context().log().whenComplete().thenRun(() -> changed.complete(0L));
         };
         return BlockingQueries.executeLocally(
                 request,

@@ -81,7 +81,7 @@ final class DnsPort implements AutoCloseable {
     private static void opened(Channel connection, AtomicInteger connections, DnsResponder responder) {
         connection.closeFuture().addListener(closed -> connections.decrementAndGet());
         if (connections.incrementAndGet() > MAX_CONNECTIONS) {
-            var unused = connection.close();
+            var _ = connection.close();
             return;
         }
         connection
@@ -119,13 +119,13 @@ final class DnsPort implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
             InetSocketAddress from = (InetSocketAddress) context.channel().remoteAddress();
             InetSocketAddress local = (InetSocketAddress) context.channel().localAddress();
-            var unused = responder
+            var _ = responder
                     .respond(ByteBufUtil.getBytes(query), from.getAddress(), local.getAddress(), false)
                     .thenAccept(response -> send(context, response));
         }
 
         private static void send(ChannelHandlerContext context, byte @Nullable [] response) {
-            var unused = response == null
+            var _ = response == null
                     ? context.close()
                     : context.writeAndFlush(Unpooled.wrappedBuffer(response), context.voidPromise());
         }
@@ -137,7 +137,7 @@ final class DnsPort implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -131,7 +131,7 @@ final class UdpSockets implements AutoCloseable {
                 localAddresses.get().stream().distinct().limit(MAX_ADDRESSES).toList();
         byAddress.forEach((address, channel) -> {
             if (!addresses.contains(address)) {
-                var unused = channel.close();
+                var _ = channel.close();
             }
         });
         byAddress.keySet().retainAll(addresses);
@@ -165,14 +165,14 @@ final class UdpSockets implements AutoCloseable {
             if (local.isAnyLocalAddress()) {
                 scanSoon();
             }
-            var unused = responder
+            var _ = responder
                     .respond(ByteBufUtil.getBytes(packet.content()), from.getAddress(), local, true)
                     .thenAccept(response -> send(context, response, from));
         }
 
         private static void send(ChannelHandlerContext context, byte @Nullable [] response, InetSocketAddress to) {
             if (response != null) {
-                var unused = context.writeAndFlush(
+                var _ = context.writeAndFlush(
                         new DatagramPacket(Unpooled.wrappedBuffer(response), to), context.voidPromise());
             }
         }

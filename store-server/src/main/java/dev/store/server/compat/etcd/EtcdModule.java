@@ -82,7 +82,7 @@ public final class EtcdModule implements ServerModule {
                 elections);
         LoginRenewal renewal = serverContext.accounts().renewal();
         serverContext.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
-            var unused = renewal.renew();
+            var _ = renewal.renew();
         });
         services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(

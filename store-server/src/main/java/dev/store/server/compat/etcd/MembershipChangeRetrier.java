@@ -50,7 +50,7 @@ final class MembershipChangeRetrier {
 
     private void attempt(
             MembershipChange change, Set<ErrorCode> retryable, long since, CompletableFuture<Void> result) {
-        var unused = replica.apply(change).whenComplete((done, failure) -> {
+        var _ = replica.apply(change).whenComplete((done, failure) -> {
             if (failure == null) {
                 result.complete(null);
                 return;
@@ -61,7 +61,7 @@ final class MembershipChangeRetrier {
                 return;
             }
             try {
-                var unusedToo = timer.schedule(
+                var _ = timer.schedule(
                         () -> attempt(change, retryable, since, result), RETRY_MS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 result.completeExceptionally(EtcdErrors.stopped());

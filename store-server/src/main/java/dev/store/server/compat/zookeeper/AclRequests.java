@@ -94,7 +94,7 @@ final class AclRequests {
 
     private static boolean isDistinguishedName(String text) {
         try {
-            var unused = new X500Principal(text);
+            var _ = new X500Principal(text);
             return true;
         } catch (IllegalArgumentException e) {
             return false;

@@ -182,7 +182,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
 
     /** Like the other overload, with a handler that throws the failures which it does not expect. */
     <T> void after(CompletableFuture<T> future, Consumer<T> success, Consumer<StoreException> failure) {
-        var unused = future.whenCompleteAsync(
+        var _ = future.whenCompleteAsync(
                 (result, thrown) -> {
                     if (!channel.isActive()) {
                         return;
@@ -212,7 +212,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
     /** Completes after a delay. */
     CompletableFuture<Void> delay(long millis) {
         CompletableFuture<Void> later = new CompletableFuture<>();
-        var unused = channel.eventLoop().schedule(() -> later.complete(null), millis, TimeUnit.MILLISECONDS);
+        var _ = channel.eventLoop().schedule(() -> later.complete(null), millis, TimeUnit.MILLISECONDS);
         return later;
     }
 
@@ -261,7 +261,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
     @Override
     public void lost(String reason) {
         LOG.debug("closing a ZooKeeper connection: from={} cause={}", channel.remoteAddress(), reason);
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     /** Closes the connection from any thread, unless it is about to send its last response. */

@@ -43,7 +43,7 @@ final class FourLetterWords extends SimpleChannelInboundHandler<String> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, String word) {
-        var unused = client.authenticateCertificate()
+        var _ = client.authenticateCertificate()
                 .whenCompleteAsync(
                         (done, failure) -> context.writeAndFlush(
                                         Unpooled.copiedBuffer(respond(word, context.channel()), StandardCharsets.UTF_8))

@@ -142,7 +142,7 @@ final class Outbox {
         while (!paused && channel.isActive() && (closeWhenEmpty || owner.maySend())) {
             if (current.isEmpty() && !next()) {
                 if (closeWhenEmpty) {
-                    var unused = channel.close();
+                    var _ = channel.close();
                 }
                 return;
             }
@@ -162,7 +162,7 @@ final class Outbox {
             paused = false;
             owner.proceed();
         };
-        var unused = channel.eventLoop().schedule(resume, 0, TimeUnit.MILLISECONDS);
+        var _ = channel.eventLoop().schedule(resume, 0, TimeUnit.MILLISECONDS);
     }
 
     private void awaitSocket(ChannelFuture written) {

@@ -217,7 +217,7 @@ final class ServiceMirror implements ServiceDirectory.ChangeListener, AutoClosea
                 return;
             }
             inFlight.acquire();
-            var unused = CompletableFuture.completedFuture(writes.get(i))
+            var _ = CompletableFuture.completedFuture(writes.get(i))
                     .thenCompose(this::commit)
                     .whenComplete((done, failure) -> written(service, failure));
         }

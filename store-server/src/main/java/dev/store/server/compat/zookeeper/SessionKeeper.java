@@ -99,7 +99,7 @@ final class SessionKeeper {
         if (nanos <= 0) {
             renew();
         } else {
-            var unused = loop.schedule(this::renew, nanos, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::renew, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -115,7 +115,7 @@ final class SessionKeeper {
         long sentNanos = nanoClock.getAsLong();
         // Lingering must neither delay a response nor use much of the time until the deadline.
         boolean mayLinger = sentNanos - confirmedNanos < thirdNanos + SLACK_NANOS / 2 && thirdNanos >= SLACK_NANOS;
-        var unused = keepAlive.send(mayLinger).whenCompleteAsync((exists, failure) -> done(sentNanos, exists), loop);
+        var _ = keepAlive.send(mayLinger).whenCompleteAsync((exists, failure) -> done(sentNanos, exists), loop);
     }
 
     /** @param exists null if the keepalive failed */

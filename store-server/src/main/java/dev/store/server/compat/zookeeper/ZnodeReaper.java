@@ -33,7 +33,7 @@ final class ZnodeReaper implements Runnable {
     @Override
     public void run() {
         if (running.compareAndSet(false, true)) {
-            var unused = CompletableFuture.completedFuture(null)
+            var _ = CompletableFuture.completedFuture(null)
                     .thenCompose(start -> delete(tree.read(nodes -> nodes.expired(System.currentTimeMillis()))))
                     .whenComplete((done, failure) -> {
                         running.set(false);

@@ -59,7 +59,7 @@ final class ZooKeeperPort implements AutoCloseable {
     private void accept(Channel channel) {
         ConnectionTable table = shared.connectionTable();
         if (channel.remoteAddress() == null || !table.tryOpen()) {
-            var unused = channel.close();
+            var _ = channel.close();
             return;
         }
         table.track(channel);
@@ -90,7 +90,7 @@ final class ZooKeeperPort implements AutoCloseable {
     /** Closes all connections, so that their clients move to another member. Their sessions continue. */
     void disconnectAll() {
         for (Channel connection : connections) {
-            var unused = connection.close();
+            var _ = connection.close();
         }
     }
 

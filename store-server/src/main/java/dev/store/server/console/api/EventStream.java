@@ -77,7 +77,7 @@ final class EventStream extends ClientCall.Listener<Message> {
         ScheduledFuture<?> heartbeats = context.eventLoop()
                 .withoutContext()
                 .scheduleWithFixedDelay(stream::heartbeat, interval, interval, TimeUnit.MILLISECONDS);
-        var unused = context.log().whenComplete().thenRun(() -> heartbeats.cancel(false));
+        var _ = context.log().whenComplete().thenRun(() -> heartbeats.cancel(false));
         return stream.out;
     }
 
@@ -104,7 +104,7 @@ final class EventStream extends ClientCall.Listener<Message> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        var unused = queued.thenRunAsync(
+        var _ = queued.thenRunAsync(
                 () -> {
                     if (status.isOk()) {
                         writeHeaders();
@@ -123,7 +123,7 @@ final class EventStream extends ClientCall.Listener<Message> {
         write(HttpData.ofUtf8(start));
         json.forEach(this::write);
         write(HttpData.ofUtf8("\n\n"));
-        var unused = out.whenConsumed()
+        var _ = out.whenConsumed()
                 .whenCompleteAsync(
                         (consumed, failure) -> {
                             release.run();
@@ -140,7 +140,7 @@ final class EventStream extends ClientCall.Listener<Message> {
             unconsumed++;
             writeHeaders();
             write(HttpData.ofUtf8(": heartbeat\n\n"));
-            var unused = out.whenConsumed().thenRunAsync(() -> unconsumed--, context.eventLoop());
+            var _ = out.whenConsumed().thenRunAsync(() -> unconsumed--, context.eventLoop());
         }
     }
 
@@ -164,7 +164,7 @@ final class EventStream extends ClientCall.Listener<Message> {
 
     private void write(HttpObject part) {
         // Fails only if the response is closed or the client has disconnected, and then the call is canceled.
-        var unused = out.tryWrite(part);
+        var _ = out.tryWrite(part);
     }
 
     private static StoreException errorOf(WatchCanceled canceled) {

@@ -156,7 +156,7 @@ public final class JsonApi implements ClassifiedService {
                 ? CompletableFuture.completedFuture(EventStream.start(context, method, call, request))
                 : AdapterCalls.call(call, request).thenCompose(reply -> JSON.respond(context, reply));
         // Otherwise a client that has disconnected could acquire a lock that it would never release.
-        var unused = context.log().whenComplete().thenRun(() -> call.cancel("the client disconnected", null));
+        var _ = context.log().whenComplete().thenRun(() -> call.cancel("the client disconnected", null));
         return response;
     }
 

@@ -38,7 +38,7 @@ public final class RecoveryToken implements Consumer<AccountDraft> {
     @Override
     public void accept(AccountDraft draft) {
         // Reading makes the write conditional, so that an attempt which timed out cannot overwrite a later one.
-        var unused = draft.token(name);
+        var _ = draft.token(name);
         draft.put(
                 RecordKind.TOKEN,
                 name,

@@ -62,7 +62,7 @@ public final class SharedLogins {
             current.put(user, created);
         }
         // Other clients wait for this login too, so it must not depend on this caller's deadline.
-        var unused = CompletableFuture.completedFuture(ORIGIN_PREFIX + caller.address())
+        var _ = CompletableFuture.completedFuture(ORIGIN_PREFIX + caller.address())
                 .thenComposeAsync(
                         origin -> logins.record(user, passwordHash, Logins.DEFAULT_LIFETIME.toMillis(), origin),
                         Context.ROOT::run)

@@ -148,7 +148,7 @@ public final class AdmissionQueue {
                 scheduled = true;
                 turnStartNanos = nanoClock.getAsLong();
                 // Unlike a plain task, a scheduled one runs only after the loop has polled its sockets again.
-                var unused = loop.schedule(this::turn, delayNanos, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(this::turn, delayNanos, TimeUnit.NANOSECONDS);
             }
         }
 

@@ -198,7 +198,7 @@ public final class ConnectionTable {
         connection.eventLoop().execute(() -> {
             ChannelHandlerContext context = connection.pipeline().context(GrpcHttp2ConnectionHandler.class);
             if (context != null && context.handler() instanceof Http2ConnectionHandler grpc) {
-                var unused = grpc.goAway(
+                var _ = grpc.goAway(
                         context,
                         grpc.connection().remote().lastStreamCreated(),
                         Http2Error.NO_ERROR.code(),
@@ -206,10 +206,10 @@ public final class ConnectionTable {
                         context.newPromise());
                 context.flush();
             } else {
-                var unused = connection.close();
+                var _ = connection.close();
             }
         });
-        var unusedTimer = connection
+        var _ = connection
                 .eventLoop()
                 .schedule(
                         () -> connection.unsafe().close(connection.voidPromise()), graceMillis, TimeUnit.MILLISECONDS);

@@ -149,7 +149,7 @@ public final class AuthorizedCall<Q extends Message, A> extends ServerCall.Liste
             }
             // The call resumes on a thread that lacks its gRPC context, including its deadline.
             Context context = Context.current();
-            var unused = authorizer
+            var _ = authorizer
                     .catchUp()
                     .whenComplete((done, failure) -> context.run(() -> {
                         guarded(() -> then.accept(caughtUp(check, failure)));

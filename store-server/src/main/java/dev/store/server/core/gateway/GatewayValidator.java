@@ -180,7 +180,7 @@ final class GatewayValidator {
                     route.getMirror().getSubset());
         }
         try {
-            var unused = Requests.namespace(route.getNamespace());
+            var _ = Requests.namespace(route.getNamespace());
         } catch (StoreException e) {
             document.problem(
                     position + ".namespace",

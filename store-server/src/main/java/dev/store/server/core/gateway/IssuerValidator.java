@@ -67,7 +67,7 @@ final class IssuerValidator {
             url(position + ".jwksUrl", issuer.getJwksUrl());
         } else {
             try {
-                var unused = KeySets.canonical(issuer.getJwks());
+                var _ = KeySets.canonical(issuer.getJwks());
             } catch (IllegalArgumentException e) {
                 document.problem(position + ".jwks", String.valueOf(e.getMessage()));
             }
@@ -131,7 +131,7 @@ final class IssuerValidator {
             document.problem(position, "contains a private key (expected: only certificates)");
         } else {
             try {
-                var unused = PemFile.parse(
+                var _ = PemFile.parse(
                                 issuer.getJwksCaBytes().toByteArray(),
                                 (problem, expected) ->
                                         new IllegalArgumentException(problem + " (expected: " + expected + ")"))

@@ -24,7 +24,7 @@ public final class UnaryResponses {
             call.onError(GrpcErrors.toGrpc(e));
             return;
         }
-        var unused = future.whenComplete((response, failure) -> {
+        var _ = future.whenComplete((response, failure) -> {
             if (failure == null) {
                 call.onNext(response);
                 call.onCompleted();

@@ -126,7 +126,7 @@ public final class AdapterCalls implements AutoCloseable {
 
     /** Reports the denial of a request, with its sender and interface. */
     void reportDenial(ServiceRequestContext request, StoreException denial) {
-        var unused = authenticate(request, (permissions, caller) -> {
+        var _ = authenticate(request, (permissions, caller) -> {
             throw denial;
         });
     }

@@ -121,14 +121,14 @@ final class Http1Connection extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof HttpResponse response) {
             if (response.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
-                var unused = context.write(message, promise);
+                var _ = context.write(message, promise);
                 leaveIfUpgraded(context, response);
                 return;
             }
             begin(response);
         }
         if (!(message instanceof LastHttpContent)) {
-            var unused = context.write(message, promise);
+            var _ = context.write(message, promise);
             return;
         }
         boolean last = closeAfterResponse;
@@ -164,6 +164,6 @@ final class Http1Connection extends ChannelDuplexHandler {
     }
 
     private static void close(ChannelHandlerContext context) {
-        var unused = context.close();
+        var _ = context.close();
     }
 }

@@ -128,7 +128,7 @@ public final class HttpPort {
     private HttpServer startServer(boolean chosen) throws IOException {
         ServerBuilder builder = Server.builder().childChannelPipelineCustomizer(pipeline -> {
             if (!HttpHandover.wasHandedOver(pipeline.channel())) {
-                var unused = pipeline.channel().close();
+                var _ = pipeline.channel().close();
             }
         });
         AdapterCalls calls = new AdapterCalls(grpc);
@@ -181,7 +181,7 @@ public final class HttpPort {
         if (grpc.connectionTable().tryOpen()) {
             grpc.connectionTable().track(connection);
         } else {
-            var unused = connection.close();
+            var _ = connection.close();
         }
     }
 

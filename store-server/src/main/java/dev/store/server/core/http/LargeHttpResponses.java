@@ -111,7 +111,7 @@ public final class LargeHttpResponses {
     }
 
     private static void releaseOnCompletion(ServiceRequestContext request) {
-        var unused = request.log().whenComplete().thenRun(() -> PERMITS.release(request));
+        var _ = request.log().whenComplete().thenRun(() -> PERMITS.release(request));
     }
 
     /** Builds a response with status 200, see {@link #send(ServiceRequestContext, ResponseHeaders, HttpData)}. */
@@ -134,7 +134,7 @@ public final class LargeHttpResponses {
             Runnable release = reserve(request, bytes);
             // A response completes as soon as it is in the connection's buffer. The request log completes only when
             // that buffer has been written.
-            var unused = request.log().whenComplete().thenRun(release);
+            var _ = request.log().whenComplete().thenRun(release);
         }
         PERMITS.release(request);
     }
@@ -153,6 +153,6 @@ public final class LargeHttpResponses {
         Channel connection = HttpClientInfo.connection(request);
         // Bypass the server's handlers, which would first wait for the responses to be written.
         ChannelHandlerContext first = connection.pipeline().firstContext();
-        var unused = first == null ? connection.close() : first.close();
+        var _ = first == null ? connection.close() : first.close();
     }
 }

@@ -46,7 +46,7 @@ public final class LazyHttpServer implements AutoCloseable {
      */
     public void openOnceReady(BooleanSupplier ready, BooleanSupplier connectionsWait, ScheduledExecutorService timer) {
         Executor later = task -> {
-            var unused = timer.schedule(task, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(task, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         };
         poll(ready, connectionsWait, later, MAX_POLLS);
     }
@@ -56,7 +56,7 @@ public final class LazyHttpServer implements AutoCloseable {
             return;
         }
         if ((more == 0 || ready.getAsBoolean()) && !connectionsWait.getAsBoolean()) {
-            var unused = listener();
+            var _ = listener();
         } else {
             later.execute(() -> poll(ready, connectionsWait, later, Math.max(0, more - 1)));
         }

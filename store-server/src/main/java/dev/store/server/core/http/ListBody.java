@@ -87,7 +87,7 @@ public record ListBody(HttpData head, @Nullable Iterator<HttpData> rest) {
     /** A failure closes the connection before the last chunk, so that a client does not take a part for the whole list. */
     private static void continueWhenRead(
             ServiceRequestContext request, HttpResponseWriter out, Iterator<HttpData> chunks) {
-        var unused = out.whenConsumed()
+        var _ = out.whenConsumed()
                 .thenRunAsync(
                         () -> {
                             if (!chunks.hasNext()) {

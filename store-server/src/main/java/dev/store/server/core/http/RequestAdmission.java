@@ -57,7 +57,7 @@ final class RequestAdmission {
             }
             throw e;
         }
-        var unused = context.log().whenComplete().thenRun(release);
+        var _ = context.log().whenComplete().thenRun(release);
     }
 
     /** Takes the room for a request, and returns the action that releases it. */

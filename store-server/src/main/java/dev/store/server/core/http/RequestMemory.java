@@ -41,7 +41,7 @@ final class RequestMemory extends SimpleDecoratingHttpService {
             return unwrap().serve(context, request);
         }
         Body body = new Body();
-        var unused = context.log().whenComplete().thenRun(body::release);
+        var _ = context.log().whenComplete().thenRun(body::release);
         HttpRequest seen = request.peekData(part -> {
             body.add(part.length());
             RequestTimeouts.bodyAdvanced(context);

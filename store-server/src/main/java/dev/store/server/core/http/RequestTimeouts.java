@@ -41,12 +41,12 @@ public final class RequestTimeouts {
             return;
         }
         Runnable cancelLater = () -> {
-            var unused = context.eventLoop()
+            var _ = context.eventLoop()
                     .withoutContext()
                     .schedule(() -> context.cancel(), HALF_CLOSED_GRACE.toMillis(), TimeUnit.MILLISECONDS);
         };
         connection.addInputListener(cancelLater);
-        var unused = context.log().whenComplete().thenRun(() -> connection.removeInputListener(cancelLater));
+        var _ = context.log().whenComplete().thenRun(() -> connection.removeInputListener(cancelLater));
     }
 
     /** Restarts the timeout because a part of the body has arrived. */

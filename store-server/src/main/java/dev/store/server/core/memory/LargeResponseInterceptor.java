@@ -121,7 +121,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
         }
 
         private void awaitRoom() {
-            var unused = memory.awaitRoom(timeout).whenComplete((room, failure) -> {
+            var _ = memory.awaitRoom(timeout).whenComplete((room, failure) -> {
                 if (failure == null) {
                     writeParked();
                 } else if (getMethodDescriptor().getType().serverSendsOneMessage()) {
@@ -230,7 +230,7 @@ public final class LargeResponseInterceptor implements ServerInterceptor {
             }
             if (!requested) {
                 requested = true;
-                var unused = memory.awaitRoom(timeout).whenComplete((room, failure) -> {
+                var _ = memory.awaitRoom(timeout).whenComplete((room, failure) -> {
                     requested = false;
                     ServerCall.Listener<Q> told = listener;
                     if (told != null && !ended) {

@@ -28,13 +28,13 @@ record ReadableInstances(ServiceDirectory services, DiscoveryBlockingStub discov
         List<String> names = request.queryParams().getAll("service");
         List<String> tags = request.queryParams().getAll("tag");
         if (names.isEmpty()) {
-            var unused = discovery.listServices(ListServicesRequest.newBuilder()
+            var _ = discovery.listServices(ListServicesRequest.newBuilder()
                     .setNamespace(given)
                     .setLimit(1)
                     .build());
         }
         for (String name : names) {
-            var unused = discovery.resolve(ServiceDirectory.probe(given, name).build());
+            var _ = discovery.resolve(ServiceDirectory.probe(given, name).build());
         }
         String namespace = Requests.namespace(given);
         List<List<InstanceState>> parts = new ArrayList<>();

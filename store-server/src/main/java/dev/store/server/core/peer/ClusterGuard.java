@@ -75,7 +75,7 @@ public final class ClusterGuard extends CallCredentials implements ServerInterce
         FoundingCheck check = founding;
         String theirs = error.details().get(MemberClients.FOUNDING_ID);
         if (check != null && theirs != null) {
-            var unused = check.refusal(error.details().getOrDefault(REFUSED_BY, ""), FoundingId.parse(theirs));
+            var _ = check.refusal(error.details().getOrDefault(REFUSED_BY, ""), FoundingId.parse(theirs));
         }
     }
 

@@ -91,7 +91,7 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
             } catch (RuntimeException e) {
                 served = CompletableFuture.failedFuture(e);
             }
-            var unused = served.exceptionally(failure -> Outcome.newBuilder().setError(toFailure(failure)))
+            var _ = served.exceptionally(failure -> Outcome.newBuilder().setError(toFailure(failure)))
                     .thenAccept(outcome ->
                             outcomes.add(outcome.setId(request.getId()).build()));
         }

@@ -155,7 +155,7 @@ final class ForwardingStream implements StreamObserver<OutcomeBatch> {
 
     private void setTimer(long nanos) {
         timerSet = true;
-        var unused = loop.schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Fails the requests that have timed out, and closes the stream then, because its connection may be dead. */

@@ -50,7 +50,7 @@ public final class BulkReads {
     }
 
     private void evaluate(Runnable evaluation, long endNanos, CompletableFuture<?> response) {
-        var unused = reads.pool()
+        var _ = reads.pool()
                 .submit(() -> {
                     // Checked on the pool thread, because reads ahead of this one may have used up the budget.
                     boolean room = responses.hasRoom();

@@ -99,7 +99,7 @@ public final class ImportFence {
     }
 
     public void awaitViews(long revision) {
-        var unused = context.records()
+        var _ = context.records()
                 .fresh(ReadOptions.newBuilder()
                         .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                         .setAtLeastRevision(revision)

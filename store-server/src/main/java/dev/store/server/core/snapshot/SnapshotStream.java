@@ -83,7 +83,7 @@ final class SnapshotStream extends ResponseStream<SnapshotChunk> {
         if (checks == null) {
             checks = timer.scheduleWithFixedDelay(
                     this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = whenClosed().thenRun(this::stopChecks);
+            var _ = whenClosed().thenRun(this::stopChecks);
             check();
         }
     }

@@ -96,12 +96,12 @@ public final class SnapshotStreams {
         Path file = directory.resolve("snapshot-" + lastFileNumber.incrementAndGet() + ".part");
         SnapshotStream stream = new SnapshotStream(call, headers, executor, request.getHeartbeats());
         stream.listen();
-        var unusedCleanup = stream.whenClosed().whenComplete((done, failure) -> {
+        var _ = stream.whenClosed().whenComplete((done, failure) -> {
             permits.release();
             delete(file);
         });
         // Starting from a future turns an exception of the first step into a failure of the stream.
-        var unusedExport = CompletableFuture.completedFuture(request.getOnlyCurrent())
+        var _ = CompletableFuture.completedFuture(request.getOnlyCurrent())
                 .thenCompose(requireQuorum -> catchUp(stream, requireQuorum))
                 .thenCompose(upToDate -> export(stream, file, upToDate))
                 .exceptionally(failure -> {

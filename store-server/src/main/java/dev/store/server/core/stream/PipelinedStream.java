@@ -55,7 +55,7 @@ public final class PipelinedStream<Q, A> extends RequestStream<Q, A> {
         for (Q request = nextRequest(); request != null; request = nextRequest()) {
             CompletableFuture<A> response = begin(request);
             inFlight.add(response);
-            var unused = response.whenComplete((done, failure) -> wake());
+            var _ = response.whenComplete((done, failure) -> wake());
         }
         while (isWritable() && !inFlight.isEmpty() && inFlight.element().isDone()) {
             call().onNext(inFlight.remove().join());

@@ -29,7 +29,7 @@ public final class SingleSubscriptionStream extends ResponseStream<ByteString> i
         Subscription opened = open.apply(this);
         subscription = opened;
         // The subscription can fail the stream even before this line.
-        var unused = whenClosed().thenRun(opened::close);
+        var _ = whenClosed().thenRun(opened::close);
         wake();
     }
 

@@ -65,7 +65,7 @@ public abstract class Subscription {
         if (!future.isDone()) {
             // The future must not keep a closed subscription alive.
             Subscriber stream = subscriber;
-            var unused = future.whenComplete((done, failure) -> stream.wake());
+            var _ = future.whenComplete((done, failure) -> stream.wake());
         }
     }
 

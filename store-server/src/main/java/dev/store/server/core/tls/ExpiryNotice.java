@@ -28,7 +28,7 @@ final class ExpiryNotice {
         if (left.compareTo(GO_AWAY) > 0) {
             after(connection, left.minus(GO_AWAY), () -> {
                 if (connection.pipeline().get(GrpcHttp2ConnectionHandler.class) != null) {
-                    var unused = connection.close(); // gRPC's handler sends the GOAWAY, and waits for the calls.
+                    var _ = connection.close(); // gRPC's handler sends the GOAWAY, and waits for the calls.
                     after(connection, GO_AWAY.minus(CLOSE), close);
                 }
             });

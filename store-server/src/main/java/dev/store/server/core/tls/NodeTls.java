@@ -113,7 +113,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         this.contexts = contexts();
         // A dedicated thread, because the files may be on a network file system that hangs.
         this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
-        var unused = poller.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+        var _ = poller.scheduleWithFixedDelay(this::poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
     private static ThreadPoolExecutor pool(int threads, String name) {

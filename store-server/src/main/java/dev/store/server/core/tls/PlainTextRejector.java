@@ -39,10 +39,10 @@ final class PlainTextRejector extends ChannelInboundHandlerAdapter {
      * error message.
      */
     private static void closeSoon(ChannelHandlerContext context) {
-        var unused = context.executor()
+        var _ = context.executor()
                 .schedule(
                         () -> {
-                            var unusedToo = context.close();
+                            var _ = context.close();
                         },
                         1,
                         TimeUnit.SECONDS);

@@ -135,7 +135,7 @@ public final class ProxyCertificates implements AutoCloseable {
 
     /** Starts polling. The listener runs on the polling thread after each reload. */
     public void onChange(Runnable changed) {
-        var unused = poller.scheduleWithFixedDelay(
+        var _ = poller.scheduleWithFixedDelay(
                 () -> {
                     try {
                         if (reload()) {
@@ -215,7 +215,7 @@ public final class ProxyCertificates implements AutoCloseable {
             try {
                 CredentialFile certificate = CredentialFile.read(SETTING, directory.resolve(name + CERTIFICATE));
                 if (name.equals(CA)) {
-                    var unused = certificate.certificates();
+                    var _ = certificate.certificates();
                     authorities = certificate;
                 } else if (!name.endsWith("/" + CA)) {
                     pairs.put(name, pair(name, certificate));
@@ -291,7 +291,7 @@ public final class ProxyCertificates implements AutoCloseable {
                         "a certificate with that name, or a gateway without that host");
             }
         }
-        var unused = read.key.key(own, certificate.toString());
+        var _ = read.key.key(own, certificate.toString());
         return read;
     }
 

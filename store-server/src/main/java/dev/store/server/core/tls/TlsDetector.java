@@ -39,7 +39,7 @@ final class TlsDetector extends OptionalSslHandler {
         Runnable close = () -> {
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = channel.pipeline().firstContext();
-            var unused = first == null ? channel.close() : first.close();
+            var _ = first == null ? channel.close() : first.close();
         };
         MemberTls.Connection connection = connections.onAccepted(String.valueOf(channel.remoteAddress()), close);
         handler.handshakeFuture().addListener(done -> {

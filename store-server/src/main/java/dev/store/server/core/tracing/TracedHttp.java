@@ -41,7 +41,7 @@ final class TracedHttp extends SimpleDecoratingHttpService {
                 .set(TraceHeaders.STATE, own.getState())
                 .build());
         context.updateRequest(traced);
-        var unused = context.log().whenComplete().thenAccept(log -> {
+        var _ = context.log().whenComplete().thenAccept(log -> {
             int status = log.responseStatus().code();
             span.setAttribute(STATUS, (long) status);
             if (status >= 500) {

@@ -33,7 +33,7 @@ public final class UpgradeCheck {
     private static void require(@Nullable FeatureLevelCheck level, String feature) {
         FeatureLevelCheck check = Objects.requireNonNull(level);
         // An idle cluster reaches the level only through this probe, in time for the client's retry.
-        var unused = check.isReached();
+        var _ = check.isReached();
         check.require(feature);
     }
 }

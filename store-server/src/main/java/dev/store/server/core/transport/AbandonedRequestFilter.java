@@ -68,7 +68,7 @@ final class AbandonedRequestFilter extends ChannelInboundHandlerAdapter {
     }
 
     private static void close(ChannelHandlerContext context) {
-        var unused = context.close();
+        var _ = context.close();
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class ConnectionRegistry {
             LOG.warn("closed a connection whose client did not read large responses: from={}", caller);
             // Bypass gRPC's handlers, which would first wait for the calls to finish.
             ChannelHandlerContext first = connection.pipeline().firstContext();
-            var unused = first == null ? connection.close() : first.close();
+            var _ = first == null ? connection.close() : first.close();
         }
     }
 

@@ -49,7 +49,7 @@ public final class EarlyHalfClose extends ChannelInboundHandlerAdapter {
                 if (http1) {
                     connection.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
                 } else {
-                    var unused = connection.close();
+                    var _ = connection.close();
                 }
             });
         }
@@ -67,10 +67,10 @@ public final class EarlyHalfClose extends ChannelInboundHandlerAdapter {
             inputClosed = true;
             Runnable closeUnlessReleased = () -> {
                 if (!context.isRemoved()) {
-                    var unused = context.close();
+                    var _ = context.close();
                 }
             };
-            var unused = context.executor()
+            var _ = context.executor()
                     .schedule(closeUnlessReleased, hasRead ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS);
         } else if (!(event instanceof ChannelInputShutdownReadComplete)) {
             context.fireUserEventTriggered(event);

@@ -115,7 +115,7 @@ public final class HandoverPort implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -64,7 +64,7 @@ public final class HttpHandover {
         InputBuffer input = new InputBuffer(first, () -> inTransit.remove(caller));
         caller.pipeline().addLast(input);
         caller.closeFuture().addListener(closed -> dropHandlersIfUnregistered(caller));
-        var unused = listener.get()
+        var _ = listener.get()
                 .whenCompleteAsync(
                         (server, failure) -> {
                             if (failure == null && caller.isActive()) {
@@ -130,7 +130,7 @@ public final class HttpHandover {
     }
 
     private static void end(Channel connection) {
-        var unused = connection.close();
+        var _ = connection.close();
     }
 
     /**

@@ -58,7 +58,7 @@ final class ProtocolDetector extends ChannelDuplexHandler {
             takeFromGrpc(context, all, http);
         } else {
             EarlyHalfClose.release(context.channel(), false);
-            var unused = held().removeAndWriteAll();
+            var _ = held().removeAndWriteAll();
             context.flush();
             context.pipeline().remove(this);
             context.fireChannelRead(all);

@@ -152,7 +152,7 @@ public final class WarmUp implements Runnable {
             requests.startApplication(application);
             await(replica.fresh(ReadOptions.getDefaultInstance(), CALL_TIMEOUT));
             for (int i = 0; i < ROUNDS_PER_APPLICATION; i++) {
-                var unused = MemberGrpc.newBlockingStub(connection)
+                var _ = MemberGrpc.newBlockingStub(connection)
                         .withCallCredentials(node.members().guard())
                         .withDeadlineAfter(CALL_TIMEOUT)
                         .standing(StandingRequest.getDefaultInstance());

@@ -136,7 +136,7 @@ final class WarmUpRequests {
     }
 
     private <Q> void call(MethodDescriptor<Q, ?> method, Q request) {
-        var unused = ClientCalls.blockingUnaryCall(channel, method, options(), request);
+        var _ = ClientCalls.blockingUnaryCall(channel, method, options(), request);
     }
 
     private static CallOptions options() {

@@ -43,7 +43,7 @@ final class AccessBootstrap implements Runnable {
         if (runningOrDone.get() || !context.replica().info().ready() || runningOrDone.getAndSet(true)) {
             return;
         }
-        var unused = CompletableFuture.completedFuture(context.replica())
+        var _ = CompletableFuture.completedFuture(context.replica())
                 .thenCompose(replica ->
                         replica.access().isModeSet() ? CompletableFuture.<Void>completedFuture(null) : write())
                 .exceptionally(failure -> {

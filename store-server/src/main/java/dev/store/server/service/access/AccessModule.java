@@ -79,7 +79,7 @@ public final class AccessModule implements ServerModule {
         ExpiredCredentials expired =
                 new ExpiredCredentials(context.accounts(), context.replica(), ExpiredCredentials.KEPT_TOKENS, audit);
         context.threads().every(ExpiredCredentials.INTERVAL, "credential expiry", () -> {
-            var unused = expired.run(System.currentTimeMillis(), System.nanoTime());
+            var _ = expired.run(System.currentTimeMillis(), System.nanoTime());
         });
     }
 }

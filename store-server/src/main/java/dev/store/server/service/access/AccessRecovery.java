@@ -45,7 +45,7 @@ final class AccessRecovery implements Runnable {
         if (!running.compareAndSet(false, true)) {
             return;
         }
-        var unused = CompletableFuture.supplyAsync(
+        var _ = CompletableFuture.supplyAsync(
                         this::isRequested, context.threads().background())
                 .thenCompose(requested -> requested ? issue() : CompletableFuture.completedFuture(null))
                 .whenComplete((done, failure) -> {

@@ -138,7 +138,7 @@ final class Archiver {
         Keyspace.AppliedState state = source.applied();
         if (changes != null && changes.next() <= state.position().index()) {
             history.remember(history.position().getNewest());
-            var unused = changes.upload(state, Math.max(1, Math.min(state.wallTimeMs(), clock.millis())));
+            var _ = changes.upload(state, Math.max(1, Math.min(state.wallTimeMs(), clock.millis())));
         }
     }
 

@@ -184,7 +184,7 @@ final class BackupJob {
 
         @Override
         public void awaitAcknowledgedWrites() {
-            var unused = replica.fresh(
+            var _ = replica.fresh(
                             ReadOptions.getDefaultInstance(), settings.peer().readTimeout())
                     .join();
         }

@@ -149,7 +149,7 @@ public final class Backups {
      * @param from the name whose histories an error offers instead
      */
     public Replay findOwn(String history, String parent, String from, Moment moment) throws IOException {
-        var unused = clusters();
+        var _ = clusters();
         List<Coverage> found = List.of();
         Set<String> visited = new HashSet<>();
         String next = history;

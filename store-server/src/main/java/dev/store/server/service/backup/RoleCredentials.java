@@ -123,7 +123,7 @@ final class RoleCredentials implements S3Credentials {
     }
 
     private static AwsCredentialsProvider container() throws Target.Refused {
-        var unused = required("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI");
+        var _ = required("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI");
         return ContainerCredentialsProvider.builder().build();
     }
 

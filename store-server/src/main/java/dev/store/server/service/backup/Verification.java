@@ -68,7 +68,7 @@ public record Verification(long objects, long bytes, List<String> problems, List
                 .forEach(progress::warn);
         damaged.keySet().removeAll(expired);
         List<String> problems = new ArrayList<>(Failures.first(List.copyOf(damaged.values())));
-        var unused = now.archive().ledger(now.catalog(), problems::add);
+        var _ = now.archive().ledger(now.catalog(), problems::add);
         problems.addAll(Failures.first(real.gaps()));
         real.brokenEnd().ifPresent(problems::add);
         return new Verification(names.size(), bytes, problems, Backups.summaries(real));

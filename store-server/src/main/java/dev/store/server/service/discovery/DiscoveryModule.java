@@ -124,7 +124,7 @@ public final class DiscoveryModule implements ServerModule {
                                 .build()),
                 context.quotas()::watch,
                 (delay, action) -> {
-                    var unused = context.threads().timer().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+                    var _ = context.threads().timer().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
                 },
                 (caller, service) -> DiscoveryService.mayRead(context.authorizer(), caller, service),
                 regions);

@@ -93,7 +93,7 @@ final class EventsService implements BindableService {
         EventStream stream = new EventStream(
                 call, context.threads().watches(), context.replica().watchHub(), selection, request.getStartRevision());
         streams.add(stream);
-        var unused = stream.whenClosed().thenRun(() -> streams.remove(stream));
+        var _ = stream.whenClosed().thenRun(() -> streams.remove(stream));
         stream.listen();
         stream.wake();
     }

@@ -55,8 +55,8 @@ public final class RangeStreams {
                     ErrorCode.OVERLOADED,
                     "open streamed ranges: " + MAX_STREAMS + " (expected: fewer; try again later)");
         }
-        var unused = stream.whenClosed().whenComplete((done, failure) -> permits.release());
-        var unusedToo = opened(request).whenComplete((view, failure) -> {
+        var _ = stream.whenClosed().whenComplete((done, failure) -> permits.release());
+        var _ = opened(request).whenComplete((view, failure) -> {
             if (failure == null) {
                 stream.begin(view, timer, maxLifetime);
             } else {

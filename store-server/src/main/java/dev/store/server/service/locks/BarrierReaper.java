@@ -32,7 +32,7 @@ final class BarrierReaper implements Runnable {
     @Override
     public void run() {
         if (running.compareAndSet(false, true)) {
-            var unused = CompletableFuture.completedFuture(barriers.abandoned(BARRIERS_PER_RUN))
+            var _ = CompletableFuture.completedFuture(barriers.abandoned(BARRIERS_PER_RUN))
                     .thenCompose(this::close)
                     .whenComplete((done, failure) -> {
                         running.set(false);

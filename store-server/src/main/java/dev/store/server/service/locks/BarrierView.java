@@ -148,7 +148,7 @@ final class BarrierView implements RecordView {
             wake(id, woken);
         }
         woken.forEach(Runnable::run);
-        var unused = result.whenComplete((done, failure) -> {
+        var _ = result.whenComplete((done, failure) -> {
             if (failure != null) {
                 removeWaiter(id, waiter);
             }

@@ -56,7 +56,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         }
         partyRevision = result.getRevision();
         if (isCompleted()) {
-            var unused = withdraw();
+            var _ = withdraw();
             return;
         }
         if (txn.getResults(1).getRange().getCount() >= party.parties()) {
@@ -127,7 +127,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
         Map<ByteString, Long> all = context.barriers().read(party.barrier(), this::counted);
         if (!all.isEmpty()) {
             // After a failure, the next run tries again.
-            var unused = open(all);
+            var _ = open(all);
         }
         later(HELP_NANOS, this::openIfComplete);
     }

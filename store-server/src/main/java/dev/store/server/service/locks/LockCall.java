@@ -181,7 +181,7 @@ final class LockCall extends WaitingCall<LockResponse> {
     private void setPosition(QueuePosition found) {
         place = found;
         if (isCompleted()) {
-            var unused = withdraw();
+            var _ = withdraw();
         }
     }
 
@@ -209,7 +209,7 @@ final class LockCall extends WaitingCall<LockResponse> {
 
     private void renewOwnLease() {
         // A failure is noticed when the lease expires and the entry disappears.
-        var unused = context.replica()
+        var _ = context.replica()
                 .keepAlive(request.lock().namespace(), java.util.List.of(request.leaseId()))
                 .whenComplete((reply, failure) -> later(request.ttlMs() * 1_000_000L / 3, this::renewOwnLease));
     }

@@ -71,7 +71,7 @@ final class LockHolderCalls {
         for (KeyValue owner : unlocked.getResults(0).getDelete().getPreviousList()) {
             if (LockOps.owner(owner.getValue()).getOwnLease()) {
                 // Nothing is attached to the lease any more. If the revocation fails, the lease expires.
-                var unused = LockCall.revokeLease(context, caller, owner.getLeaseId());
+                var _ = LockCall.revokeLease(context, caller, owner.getLeaseId());
             }
         }
     }

@@ -28,7 +28,7 @@ final class ObserveStreams {
         });
         open.put(stream, id);
         // The first message must be at least as recent as the request.
-        var unused = context.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
+        var _ = context.records().fresh(ReadOptions.getDefaultInstance()).whenComplete((revision, failure) -> {
             if (failure != null) {
                 open.remove(stream);
                 stream.end(GrpcErrors.toGrpc(failure));

@@ -158,7 +158,7 @@ final class QueueView implements RecordView {
             wake(id, woken);
         }
         woken.forEach(Runnable::run);
-        var unused = turn.whenComplete((done, failure) -> {
+        var _ = turn.whenComplete((done, failure) -> {
             if (failure != null) {
                 removeWaiter(waiter);
             }

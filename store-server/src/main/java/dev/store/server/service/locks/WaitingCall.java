@@ -36,7 +36,7 @@ abstract class WaitingCall<R> {
     final void start() {
         observer.setOnCancelHandler(() -> step(() -> {
             if (end()) {
-                var unused = withdraw();
+                var _ = withdraw();
             }
         }));
         step(() -> {
@@ -74,7 +74,7 @@ abstract class WaitingCall<R> {
     /** Runs an action after a delay, unless the call has completed by then. */
     final void later(long delayNanos, Runnable action) {
         try {
-            var unused = waitingCalls.after(delayNanos, () -> {
+            var _ = waitingCalls.after(delayNanos, () -> {
                 if (!isCompleted()) {
                     step(action);
                 }
@@ -101,7 +101,7 @@ abstract class WaitingCall<R> {
 
     private void onTimeout() {
         if (end()) {
-            var unused = withdraw().whenComplete((response, failure) -> {
+            var _ = withdraw().whenComplete((response, failure) -> {
                 if (failure != null) {
                     observer.onError(GrpcErrors.toGrpc(failure));
                 } else if (response.isPresent()) {
@@ -141,7 +141,7 @@ abstract class WaitingCall<R> {
 
     /** Continues with the result of a future, or fails the call. */
     final <T> void then(CompletableFuture<T> work, Consumer<T> next) {
-        var unused = work.whenComplete((result, failure) -> {
+        var _ = work.whenComplete((result, failure) -> {
             if (failure == null) {
                 step(() -> next.accept(result));
             } else {

@@ -62,7 +62,7 @@ final class FailoverHeadroom {
         ReplicaInfo info = context.replica().info();
         boolean learner = info.members().stream()
                 .anyMatch(member -> member.learner() && member.name().equals(info.name()));
-        var unused = ClusterSurvey.all(
+        var _ = ClusterSurvey.all(
                         info,
                         this::local,
                         member -> MaintenancePeerGrpc.newFutureStub(

@@ -186,7 +186,7 @@ final class Exports {
                                     .build());
                 }
                 CompletableFuture<Boolean> pause = new CompletableFuture<>();
-                var unused = context.server()
+                var _ = context.server()
                         .threads()
                         .timer()
                         .schedule(() -> pause.complete(true), POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -55,7 +55,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
 
     /** Waits until the views are current, and returns their revision. */
     long begin() {
-        var unused = context.level().isReached().join();
+        var _ = context.level().isReached().join();
         context.level().require("links between regions");
         return context.fresh().join();
     }
@@ -249,7 +249,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                         caller, id, settings.value().getSelection().getGroupsList(), request.getOverrideReason());
                 CopyDifferences.Builder differences = response.getDifferences().toBuilder();
                 try {
-                    var unused = compare(source, link, id, settings.value().getSelection(), differences);
+                    var _ = compare(source, link, id, settings.value().getSelection(), differences);
                     response.setDifferences(differences).addNamespaces(id.namespace());
                 } catch (StoreException e) {
                     response.addProblems(id + ": " + e.getMessage());

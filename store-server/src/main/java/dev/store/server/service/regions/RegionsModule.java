@@ -92,7 +92,7 @@ public final class RegionsModule implements ServerModule {
         credentials = check;
         server.threads().every(CREDENTIAL_CHECK_INTERVAL, "link credentials", () -> {
             if (!regions.links().isEmpty() || !setUpProblems.isEmpty() || check.hasProbes()) {
-                var unused = operators.submit(() -> setUpProblems = checkSetUp(check));
+                var _ = operators.submit(() -> setUpProblems = checkSetUp(check));
             }
         });
         server.statusReporter().reportRegions(opened::isUsed);

@@ -211,7 +211,7 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
             deferred.values().forEach(commands::addAll);
             deferred.clear();
             caughtUp = shared.authorizer().catchUp();
-            var unused = caughtUp.whenComplete((done, failure) -> wake());
+            var _ = caughtUp.whenComplete((done, failure) -> wake());
         }
     }
 

@@ -73,7 +73,7 @@ public final class SubscriptionModule implements ServerModule {
         stream.start();
         streams.add(stream);
         clients.add(stream);
-        var unused = stream.whenClosed().thenRun(() -> {
+        var _ = stream.whenClosed().thenRun(() -> {
             streams.remove(stream);
             clients.remove(stream);
         });

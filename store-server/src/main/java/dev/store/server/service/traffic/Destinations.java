@@ -239,7 +239,7 @@ final class Destinations {
                 .flatMap(route -> route.action().getTargetsList().stream())
                 .distinct()
                 .forEach(target -> {
-                    var unused = of(target, notes);
+                    var _ = of(target, notes);
                 });
         notes.removeIf(note -> notes.contains(note + FAIL));
     }

@@ -208,7 +208,7 @@ final class PolicyWatch extends Subscription {
     private Map<String, TrafficPolicy> others(TrafficPolicies policies, TrafficVersion own) {
         String service = own.getPolicy().getService();
         Map<String, TrafficPolicy> others = new HashMap<>();
-        var unused = ResolvedPolicy.reach(service, name -> {
+        var _ = ResolvedPolicy.reach(service, name -> {
             if (name.equals(service)) {
                 return ResolvedPolicy.dependsOn(own.getPolicy());
             }

@@ -278,7 +278,7 @@ class ConsulTeamsTest {
     }
 
     private static void limit(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(permissions.as("root"))
+        var _ = QuotasGrpc.newBlockingStub(permissions.as("root"))
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("full")
                         .setQuota(quota)

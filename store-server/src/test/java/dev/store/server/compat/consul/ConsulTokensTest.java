@@ -39,18 +39,18 @@ class ConsulTokensTest extends OneNode {
                 .addActions(AccessAction.ACCESS_ACTION_WRITE)
                 .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8("app/")))
                 .build();
-        var unusedRole = access.changeRole(ChangeRoleRequest.newBuilder()
+        var _ = access.changeRole(ChangeRoleRequest.newBuilder()
                 .setName("app")
                 .setCreate(true)
                 .addAddGrants(keys)
                 .build());
-        var unusedApp = access.changeUser(user("app", "app"));
+        var _ = access.changeUser(user("app", "app"));
         String token = access.login(LoginRequest.newBuilder()
                         .setUser("app")
                         .setPassword(PASSWORD)
                         .build())
                 .getToken();
-        var unusedMode = access.setAccessMode(SetAccessModeRequest.newBuilder()
+        var _ = access.setAccessMode(SetAccessModeRequest.newBuilder()
                 .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                 .build());
         return token;

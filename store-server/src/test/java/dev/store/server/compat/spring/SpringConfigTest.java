@@ -93,7 +93,7 @@ class SpringConfigTest extends OneNode {
     @Test
     void aCanaryVersionGoesToTheInstancesThatItsRuleSelects() {
         spring.publish("gray/app.yml", CONFIG_TYPE_YAML, "a: old");
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .startGray(ConfigStartGrayRequest.newBuilder()
                         .setDraft(SpringClient.draft("gray/app.yml", CONFIG_TYPE_YAML, "a: new"))
                         .setRule(ConfigGrayRule.newBuilder().putLabels("zone", "b"))

@@ -51,7 +51,7 @@ class SpringPermissionsTest extends OneNode {
                 .token("other", "none");
         SpringClient.publish(permissions.as("root"), "spring/payments.yml", ConfigType.CONFIG_TYPE_YAML, "a: 1");
         AccessGrpc.AccessBlockingStub access = AccessGrpc.newBlockingStub(permissions.as("root"));
-        var unused = access.changeUser(payments()
+        var _ = access.changeUser(payments()
                 .setCreate(true)
                 .setPassword(PASSWORD)
                 .addAddRoles("payments")
@@ -82,7 +82,7 @@ class SpringPermissionsTest extends OneNode {
         assertThat(spring.get("orders/default", "Authorization", right).status())
                 .isEqualTo(403);
 
-        var unusedToo =
+        var _ =
                 access.changeUser(payments().setPassword("another horse").build());
         assertThat(status("Authorization", basic("payments", "another horse"))).isEqualTo(200);
         // A login is cached for a few seconds, but the old password must fail at once.

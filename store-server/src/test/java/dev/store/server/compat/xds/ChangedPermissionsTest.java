@@ -24,7 +24,7 @@ class ChangedPermissionsTest extends OneNode {
 
     @Test
     void aGrantShowsAServiceAndARevocationClosesTheStream() throws Exception {
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService("shop")

@@ -38,7 +38,7 @@ class DumpPermissionsTest extends OneNode {
                 .token("monitor", "monitor");
         var client = ScriptedClient.stateOfTheWorld(permissions.as("root"));
         client.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, "shop", "vault"));
-        var unused = client.next();
+        var _ = client.next();
         XdsDumpRequest request = XdsDumpRequest.newBuilder().setNode("test").build();
 
         assertThat(XdsGrpc.newBlockingStub(permissions.as("root")).dump(request).getAfterName())

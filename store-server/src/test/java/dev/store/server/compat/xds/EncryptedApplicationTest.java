@@ -122,7 +122,7 @@ class EncryptedApplicationTest extends OneNode {
     }
 
     private void publish(String policy) {
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()
@@ -144,7 +144,7 @@ class EncryptedApplicationTest extends OneNode {
 
     private static Status.Code outcome(ManagedChannel channel) {
         try {
-            var unused = GrpcTestBackend.call(channel);
+            var _ = GrpcTestBackend.call(channel);
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode();

@@ -118,7 +118,7 @@ class GrpcApplicationTest extends OneNode {
     }
 
     private void publish(String service, String policy) {
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()

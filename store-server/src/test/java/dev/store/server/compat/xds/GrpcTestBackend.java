@@ -102,7 +102,7 @@ final class GrpcTestBackend implements AutoCloseable {
     }
 
     void deregister() {
-        var unused = member.discovery()
+        var _ = member.discovery()
                 .deregister(DeregisterRequest.newBuilder().setRef(ref).build());
     }
 

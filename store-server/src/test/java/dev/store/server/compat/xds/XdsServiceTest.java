@@ -59,7 +59,7 @@ class XdsServiceTest extends OneNode {
     void aDumpShowsTheSentResourcesAsJson() throws Exception {
         var client = ScriptedClient.stateOfTheWorld(node().channel());
         client.send(ScriptedClient.subscribe(ResourceKind.LISTENER, "shown"));
-        var unused = client.next();
+        var _ = client.next();
 
         var dump = xds().dump(XdsDumpRequest.newBuilder().setNode("test").build());
 
@@ -173,7 +173,7 @@ class XdsServiceTest extends OneNode {
     @Test
     void aBootstrapFileWithoutANodeIsRefused() {
         assertThatThrownBy(() -> {
-                    var unused = xds().bootstrap(XdsBootstrapRequest.getDefaultInstance());
+                    var _ = xds().bootstrap(XdsBootstrapRequest.getDefaultInstance());
                 })
                 .hasMessageContaining("node");
     }

@@ -118,7 +118,7 @@ class ZooKeeperAccessTest {
     }
 
     private static void limit(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(permissions.as("root"))
+        var _ = QuotasGrpc.newBlockingStub(permissions.as("root"))
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("zk")
                         .setQuota(quota)

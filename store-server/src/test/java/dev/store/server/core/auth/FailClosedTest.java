@@ -66,7 +66,7 @@ class FailClosedTest extends AuthorizedCallFixture {
     @Test
     void aCallerWithoutAnyPermissionCannotKeepAnIdleStreamOpen() {
         allow();
-        var unused = WatchGrpc.newStub(channel).watch(listener());
+        var _ = WatchGrpc.newStub(channel).watch(listener());
 
         assertThat(reported).containsExactly("PERMISSION_DENIED");
         assertThat(denials).containsExactly("alice store.v1.Watch/Watch PERMISSION_DENIED true");

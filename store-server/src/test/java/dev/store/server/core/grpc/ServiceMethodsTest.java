@@ -55,7 +55,7 @@ class ServiceMethodsTest {
                 .localSocketPicker(new FromOtherLoopback())
                 .build();
         try {
-            var unused = stub(channel, "10.1.2.3").delete(REQUEST);
+            var _ = stub(channel, "10.1.2.3").delete(REQUEST);
 
             assertThat(seen.take()).isEqualTo(new Caller("", 0, "127.0.0.7", Caller.STORE, "orders", OPERATION, null));
         } finally {
@@ -73,7 +73,7 @@ class ServiceMethodsTest {
                 .start();
         ManagedChannel channel = InProcessChannelBuilder.forName("callers").build();
         try {
-            var unused = stub(channel, "10.1.2.3").delete(DeleteRequest.getDefaultInstance());
+            var _ = stub(channel, "10.1.2.3").delete(DeleteRequest.getDefaultInstance());
 
             assertThat(seen.take()).isEqualTo(new Caller("", 0, "10.1.2.3", Caller.STORE, "default", null, null));
         } finally {

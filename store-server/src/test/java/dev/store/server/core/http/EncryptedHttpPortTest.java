@@ -91,7 +91,7 @@ class EncryptedHttpPortTest {
                                 () -> true,
                                 tls)
                         .add((routes, store) -> routes.add("/ping", (context, request) -> {
-                            var unused = HealthGrpc.newFutureStub(store.channelFor(context))
+                            var _ = HealthGrpc.newFutureStub(store.channelFor(context))
                                     .check(HealthCheckRequest.getDefaultInstance());
                             return HttpResponse.of("pong");
                         }))

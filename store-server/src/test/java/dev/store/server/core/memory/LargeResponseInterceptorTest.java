@@ -112,7 +112,7 @@ class LargeResponseInterceptorTest {
         for (Server server : servers) {
             server.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         }
-        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     private Call unread() {

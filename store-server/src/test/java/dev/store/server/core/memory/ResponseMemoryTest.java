@@ -33,7 +33,7 @@ class ResponseMemoryTest {
         List<Integer> served = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             int number = i;
-            var unused = memory.awaitRoom(LONG).thenRun(() -> {
+            var _ = memory.awaitRoom(LONG).thenRun(() -> {
                 served.add(number);
                 hold("next", 60);
             });

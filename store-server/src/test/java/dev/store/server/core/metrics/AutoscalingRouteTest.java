@@ -103,7 +103,7 @@ class AutoscalingRouteTest extends OneNode {
                         .setName("c")
                         .setReported(ReportedCheck.getDefaultInstance())
                         .setInitial(status));
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setNamespace(namespace())
                         .setInstance(instance)

@@ -87,7 +87,7 @@ class MetricsEndpointTest extends OneNode {
     /** The bundled alerts and dashboard refer only to metrics that exist. */
     @Test
     void alertsAndDashboardUseOnlyExistingMetrics() throws Exception {
-        var unused = node().kv()
+        var _ = node().kv()
                 .get(GetRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
                         .build());

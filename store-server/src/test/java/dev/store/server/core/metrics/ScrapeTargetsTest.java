@@ -48,7 +48,7 @@ class ScrapeTargetsTest extends OneNode {
                 .setName("c")
                 .setReported(ReportedCheck.getDefaultInstance())
                 .setInitial(status));
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setNamespace(namespace())
                         .setInstance(instance)

@@ -63,7 +63,7 @@ class ProxySettingsTest {
                         null)) {
             String endpoint = "127.0.0.1:" + member.getLocalPort();
 
-            var unused = members.at(endpoint).currentTerm();
+            var _ = members.at(endpoint).currentTerm();
             member.accept().close();
 
             assertThat(PortProbe.refuses(endpoint)).isFalse();

@@ -86,7 +86,7 @@ class FullNamespaceTest extends OneNode {
         assertThatThrownBy(() -> publish("c")).hasMessageContaining("RESOURCE_EXHAUSTED");
         assertThatThrownBy(() -> retain("unused")).hasMessageContaining("RESOURCE_EXHAUSTED");
         retain("g");
-        var unused = ConfigGrpc.newBlockingStub(root)
+        var _ = ConfigGrpc.newBlockingStub(root)
                 .delete(ConfigDeleteRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDeletions(ConfigDeletion.newBuilder().setKey(ENTRY))
@@ -116,7 +116,7 @@ class FullNamespaceTest extends OneNode {
                 .setNode("n")
                 .setId("1")
                 .build();
-        var unused = discovery.register(RegisterRequest.newBuilder()
+        var _ = discovery.register(RegisterRequest.newBuilder()
                 .setNamespace(namespace)
                 .setInstance(Instance.newBuilder()
                         .setService("api")
@@ -163,7 +163,7 @@ class FullNamespaceTest extends OneNode {
         long keys = usage().getKeys() + 1;
         limit(Quota.newBuilder().setKeys(keys));
 
-        var unused = LocksGrpc.newBlockingStub(root)
+        var _ = LocksGrpc.newBlockingStub(root)
                 .enterBarrier(EnterBarrierRequest.newBuilder()
                         .setNamespace(namespace)
                         .setName("start")
@@ -331,7 +331,7 @@ class FullNamespaceTest extends OneNode {
     }
 
     private void limit(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(root)
+        var _ = QuotasGrpc.newBlockingStub(root)
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace(namespace)
                         .setQuota(quota)
@@ -339,7 +339,7 @@ class FullNamespaceTest extends OneNode {
     }
 
     private void publish(String content) {
-        var unused = ConfigGrpc.newBlockingStub(root)
+        var _ = ConfigGrpc.newBlockingStub(root)
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder().setKey(ENTRY).setContent(ByteString.copyFromUtf8(content)))
@@ -347,7 +347,7 @@ class FullNamespaceTest extends OneNode {
     }
 
     private void retain(String group) {
-        var unused = ConfigGrpc.newBlockingStub(root)
+        var _ = ConfigGrpc.newBlockingStub(root)
                 .setRetention(ConfigSetRetentionRequest.newBuilder()
                         .setNamespace(namespace)
                         .setGroup(group)
@@ -356,7 +356,7 @@ class FullNamespaceTest extends OneNode {
     }
 
     private void txn(Txn.Builder txn) {
-        var unused = KVGrpc.newBlockingStub(root)
+        var _ = KVGrpc.newBlockingStub(root)
                 .txn(TxnRequest.newBuilder().setNamespace(namespace).setTxn(txn).build());
     }
 

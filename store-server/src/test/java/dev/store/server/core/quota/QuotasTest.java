@@ -185,7 +185,7 @@ class QuotasTest extends OneNode {
     }
 
     private void limit(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(node().channel())
+        var _ = QuotasGrpc.newBlockingStub(node().channel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace(namespace())
                         .setQuota(quota)
@@ -212,7 +212,7 @@ class QuotasTest extends OneNode {
      * @param prefix the prefix of the keys to delete
      */
     private void delete(String prefix) {
-        var unused = node().kv()
+        var _ = node().kv()
                 .delete(DeleteRequest.newBuilder()
                         .setNamespace(namespace())
                         .setDelete(Delete.newBuilder()

@@ -69,7 +69,7 @@ final class EchoPort implements AutoCloseable {
     private final class Echo extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            var unused = context.writeAndFlush(bytes);
+            var _ = context.writeAndFlush(bytes);
         }
 
         @Override
@@ -84,7 +84,7 @@ final class EchoPort implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 

@@ -21,7 +21,7 @@ class ProxyRegexFuzzTest {
     @Test
     void theLiteralPrefixOfAnExpressionExcludesNoMatch() {
         Fuzz.damage(SAMPLES, text -> {
-            var unused = ProxyRegex.problem(text);
+            var _ = ProxyRegex.problem(text);
             String literal = new PathCondition(PathCondition.Kind.REGEX, text).literal();
             try {
                 assertThat(PATHS)

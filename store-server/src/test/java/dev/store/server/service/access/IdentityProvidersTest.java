@@ -298,7 +298,7 @@ class IdentityProvidersTest {
     }
 
     private static void put(Channel channel, String token, String key) {
-        var unused = OneSecuredNode.as(token, KVGrpc.newBlockingStub(channel))
+        var _ = OneSecuredNode.as(token, KVGrpc.newBlockingStub(channel))
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build());

@@ -56,7 +56,7 @@ class KeyFetcherTest {
 
     @Test
     void aServerOfAnotherCaOrWithAnotherNameIsRefused() throws Exception {
-        var unused = new TestCa(directory, "other");
+        var _ = new TestCa(directory, "other");
         assertThatThrownBy(fetcher(server.url(), "other.crt")::fetch).isInstanceOf(SSLException.class);
 
         try (MockIssuer misnamed =

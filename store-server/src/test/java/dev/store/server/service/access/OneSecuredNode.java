@@ -71,7 +71,7 @@ abstract class OneSecuredNode extends OneNode {
     }
 
     final void put(String token, String key) {
-        var unused = kv(token)
+        var _ = kv(token)
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build());

@@ -50,7 +50,7 @@ class ArchiverTest {
 
     private List<String> verifiedWindows() throws IOException {
         List<String> windows = new ArrayList<>();
-        var unused = backup.backups()
+        var _ = backup.backups()
                 .verify(
                         "store",
                         Moment.parse("latest"),
@@ -61,7 +61,7 @@ class ArchiverTest {
 
     private List<String> verify() throws IOException {
         List<String> problems = new ArrayList<>();
-        var unused =
+        var _ =
                 backup.backups().verify("store", Moment.parse("latest"), result -> problems.addAll(result.problems()));
         return problems;
     }

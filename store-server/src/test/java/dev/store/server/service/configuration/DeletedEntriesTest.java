@@ -442,7 +442,7 @@ class DeletedEntriesTest extends OneNode {
     }
 
     private void quota(Quota.Builder quota) {
-        var unused = QuotasGrpc.newBlockingStub(node.channel())
+        var _ = QuotasGrpc.newBlockingStub(node.channel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace(namespace)
                         .setQuota(quota)

@@ -91,7 +91,7 @@ class FailingListenersTest extends OneConfigNode {
     void anErrorDoesNotCloseASubscription() {
         publish("1", ConfigFormat.TEXT);
         List<String> received = new CopyOnWriteArrayList<>();
-        try (ConfigSubscriber unused = store.config().follow().entry(entry("p")).start(new ConfigListener() {
+        try (ConfigSubscriber _ = store.config().follow().entry(entry("p")).start(new ConfigListener() {
             @Override
             public void onChange(ConfigChange change) {
                 received.add(change.version().text());
@@ -147,7 +147,7 @@ class FailingListenersTest extends OneConfigNode {
                         .timeout(Duration.ofMinutes(5))
                         .callbackExecutor(single)
                         .build();
-                ConfigSubscriber unused = client.config()
+                ConfigSubscriber _ = client.config()
                         .follow()
                         .entry(entry("p"))
                         .start(change -> seen.add(client.kv().get("k").join().revision()))) {
@@ -162,7 +162,7 @@ class FailingListenersTest extends OneConfigNode {
     @Test
     void anErrorDoesNotCloseAServiceWatch() {
         List<Integer> sizes = new CopyOnWriteArrayList<>();
-        try (ServiceWatch unused = store.services().watch("failing", update -> {
+        try (ServiceWatch _ = store.services().watch("failing", update -> {
             sizes.add(update.state().instances().size());
             throw new AssertionError("a bug");
         })) {

@@ -68,7 +68,7 @@ class ResolvedSubscriptionsTest {
     @BeforeAll
     static void start() throws IOException {
         Path key = directory.resolve("master.key");
-        var unused = MasterKeyFile.add(key);
+        var _ = MasterKeyFile.add(key);
         String audit = directory.resolve(TestCluster.NODE_NAME + ".audit").toString();
         cluster = TestCluster.start(
                 directory.resolve("data"), 2, Map.of("secrets.key-file", key.toString(), "audit.file", audit));
@@ -175,7 +175,7 @@ class ResolvedSubscriptionsTest {
         publish(plain("m/db", "v: 7"));
         subscriber.acknowledge(subscriber.change(3).getEntry(), "");
         awaitStatus("m/app", "i runs 1 of 1");
-        var unused = root.delete(ConfigDeleteRequest.newBuilder()
+        var _ = root.delete(ConfigDeleteRequest.newBuilder()
                 .addDeletions(ConfigDeletion.newBuilder().setKey(key("m/db")))
                 .build());
         assertThat(subscriber.change(4).hasUnresolved()).isTrue();
@@ -357,11 +357,11 @@ class ResolvedSubscriptionsTest {
     }
 
     private static void publish(ConfigDraft.Builder... drafts) {
-        var unused = root.publish(release(drafts));
+        var _ = root.publish(release(drafts));
     }
 
     private static void canary(ConfigDraft.Builder draft, String instance) {
-        var unused = root.startGray(ConfigStartGrayRequest.newBuilder()
+        var _ = root.startGray(ConfigStartGrayRequest.newBuilder()
                 .setDraft(draft)
                 .setRule(ConfigGrayRule.newBuilder().addInstances(instance))
                 .setAutoAbort(1)

@@ -52,7 +52,7 @@ class ResolvingClientTest {
     @BeforeAll
     static void start() throws IOException {
         Path key = directory.resolve("master.key");
-        var unused = MasterKeyFile.add(key);
+        var _ = MasterKeyFile.add(key);
         cluster = TestCluster.start(directory.resolve("data"), 1, Map.of("secrets.key-file", key.toString()));
         store = cluster.node(0).connect();
     }

@@ -41,7 +41,7 @@ class EmptyServicesTest extends OneNode {
 
     private void registerAndDrain(String service) {
         register(node(), persistent(service, "h", "1"));
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .updateInstance(UpdateInstanceRequest.newBuilder()
                         .setRef(ref(service, "h", "1"))
                         .setDraining(true)
@@ -60,7 +60,7 @@ class EmptyServicesTest extends OneNode {
 
     @Test
     void namesThatComeAndGoUseNoQuota() {
-        var unused = QuotasGrpc.newBlockingStub(node().channel())
+        var _ = QuotasGrpc.newBlockingStub(node().channel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("ci")
                         .setQuota(Quota.newBuilder().setKeys(1))
@@ -68,7 +68,7 @@ class EmptyServicesTest extends OneNode {
         for (int i = 0; i < 20; i++) {
             InstanceRef job = ref("job" + i, "h", "1");
             registerInCi(job.getService());
-            var unusedDrain = node().discovery()
+            var _ = node().discovery()
                     .updateInstance(UpdateInstanceRequest.newBuilder()
                             .setNamespace("ci")
                             .setRef(job)
@@ -88,7 +88,7 @@ class EmptyServicesTest extends OneNode {
     }
 
     private void registerInCi(String service) {
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setNamespace("ci")
                         .setInstance(persistent(service, "h", "1"))
@@ -107,7 +107,7 @@ class EmptyServicesTest extends OneNode {
         }
         assertThat(every(node(), Instances.NODES).getInstancesCount()).isOne();
         registerAndDrain("live");
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .setPolicy(SetPolicyRequest.newBuilder()
                         .setService("kept")
                         .setPolicy(ServicePolicy.getDefaultInstance())

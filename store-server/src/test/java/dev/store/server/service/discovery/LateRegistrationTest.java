@@ -93,7 +93,7 @@ class LateRegistrationTest extends OneNode {
 
     @Test
     void registrationThatArrivesBeforeItsRemovalIsRemoved() throws InterruptedException {
-        var unused = node().discovery().register(givenUp());
+        var _ = node().discovery().register(givenUp());
         assertThat(ids(every(node(), name()))).hasSize(1);
 
         passRemovalOn();

@@ -97,7 +97,7 @@ class ServiceChannelTest {
 
     private static Status call(ManagedChannel channel, Duration atMost) {
         try {
-            var unused = HealthGrpc.newBlockingStub(channel)
+            var _ = HealthGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(atMost)
                     .check(HealthCheckRequest.getDefaultInstance());
             return Status.OK;

@@ -218,7 +218,7 @@ class KeyBrowsingTest extends OneNode {
                 change(keys.get(random.nextInt(keys.size())), changes);
             }
             long compacted = changes.get(before + random.nextInt(8)).revision();
-            var unused = root.compact(CompactRequest.newBuilder()
+            var _ = root.compact(CompactRequest.newBuilder()
                     .setRevision(compacted)
                     .setWaitPhysical(random.nextBoolean())
                     .build());
@@ -335,7 +335,7 @@ class KeyBrowsingTest extends OneNode {
     private void putAll(Collection<String> keys) {
         Txn.Builder txn = Txn.newBuilder();
         keys.forEach(key -> txn.addThenBuilder().getPutBuilder().setKey(bytes(key)));
-        var unused = root.txn(
+        var _ = root.txn(
                 TxnRequest.newBuilder().setNamespace(namespace).setTxn(txn).build());
     }
 

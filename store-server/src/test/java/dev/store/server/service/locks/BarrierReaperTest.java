@@ -42,7 +42,7 @@ class BarrierReaperTest extends OneNode {
         long lease = LeaseGrpc.newBlockingStub(node().channel())
                 .grant(LeaseGrantRequest.newBuilder().setTtlMs(600_000).build())
                 .getLeaseId();
-        var unused = LocksGrpc.newBlockingStub(node().channel())
+        var _ = LocksGrpc.newBlockingStub(node().channel())
                 .enterBarrier(EnterBarrierRequest.newBuilder()
                         .setName(barrier)
                         .setOwner("party")
@@ -54,7 +54,7 @@ class BarrierReaperTest extends OneNode {
     }
 
     private void revoke(long lease) {
-        var unused = LeaseGrpc.newBlockingStub(node().channel())
+        var _ = LeaseGrpc.newBlockingStub(node().channel())
                 .revoke(LeaseRevokeRequest.newBuilder().setLeaseId(lease).build());
     }
 

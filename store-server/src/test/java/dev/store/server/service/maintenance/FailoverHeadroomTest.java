@@ -79,7 +79,7 @@ class FailoverHeadroomTest {
                                 cluster.node(i % 3).clientEndpoint(), InsecureChannelCredentials.create())
                         .build();
                 clients.add(client);
-                var unused = MaintenanceGrpc.newBlockingStub(client).status(StatusRequest.getDefaultInstance());
+                var _ = MaintenanceGrpc.newBlockingStub(client).status(StatusRequest.getDefaultInstance());
             }
             TestCluster.await("the warning", () -> warns(cluster));
 

@@ -398,7 +398,7 @@ class LinkFailuresTest {
 
     private String masterKey(String name) throws IOException {
         Path file = directory.resolve(name + ".key");
-        var unused = MasterKeyFile.add(file);
+        var _ = MasterKeyFile.add(file);
         return file.toString();
     }
 

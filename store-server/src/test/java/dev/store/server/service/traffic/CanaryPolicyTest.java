@@ -61,7 +61,7 @@ class CanaryPolicyTest {
     }
 
     private void register(int version) {
-        var unused = cluster.node(0)
+        var _ = cluster.node(0)
                 .discovery()
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()

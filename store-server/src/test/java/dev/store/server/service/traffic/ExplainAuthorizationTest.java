@@ -48,7 +48,7 @@ class ExplainAuthorizationTest extends OneNode {
         for (int i = 0; i < ports.length; i++) {
             instance.addPortsBuilder().setName(ports[i]).setNumber(8080 + i);
         }
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder().setInstance(instance).build());
     }
 
@@ -74,7 +74,7 @@ class ExplainAuthorizationTest extends OneNode {
     @Test
     void anotherServiceDecidesOnTheRewrittenPath() {
         String other = name() + "-other";
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()

@@ -73,7 +73,7 @@ class HostOwnershipTest extends OneNode {
     /** "published", or the error code. */
     private static String outcome(Supplier<?> call) {
         try {
-            var unused = call.get();
+            var _ = call.get();
             return "published";
         } catch (StatusRuntimeException e) {
             return GrpcErrors.fromGrpc(e).code().name();

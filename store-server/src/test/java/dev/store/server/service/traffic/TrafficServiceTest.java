@@ -56,7 +56,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     private void publish(String yaml) {
-        var unused = config().publish(ConfigPublishRequest.newBuilder()
+        var _ = config().publish(ConfigPublishRequest.newBuilder()
                 .addDrafts(ConfigDraft.newBuilder()
                         .setKey(key())
                         .setType(ConfigType.CONFIG_TYPE_YAML)
@@ -65,7 +65,7 @@ class TrafficServiceTest extends OneNode {
     }
 
     private void register(String id, String version) {
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService(name())
@@ -92,7 +92,7 @@ class TrafficServiceTest extends OneNode {
                         .getPoliciesList())
                 .containsExactly(published);
 
-        var unused = config().delete(ConfigDeleteRequest.newBuilder()
+        var _ = config().delete(ConfigDeleteRequest.newBuilder()
                 .addDeletions(ConfigDeletion.newBuilder().setKey(key()))
                 .build());
         assertThat(watch.next().getPolicies(0).getDeleted()).isTrue();
@@ -105,7 +105,7 @@ class TrafficServiceTest extends OneNode {
     @Test
     void subscribersStopCallingASubsetOfAServiceThatWithdrawsItsConsent() {
         String source = name() + "-source";
-        var unused = config().publish(ConfigPublishRequest.newBuilder()
+        var _ = config().publish(ConfigPublishRequest.newBuilder()
                 .addDrafts(ConfigDraft.newBuilder()
                         .setKey(key().toBuilder().setName(source))
                         .setType(ConfigType.CONFIG_TYPE_YAML)
@@ -132,7 +132,7 @@ class TrafficServiceTest extends OneNode {
         register("new", "2");
         publish(CANARY);
         String gateway = name() + "-gateway";
-        var unused = config().publish(ConfigPublishRequest.newBuilder()
+        var _ = config().publish(ConfigPublishRequest.newBuilder()
                 .addDrafts(ConfigDraft.newBuilder()
                         .setKey(key().toBuilder().setName(gateway))
                         .setType(ConfigType.CONFIG_TYPE_YAML)

@@ -106,7 +106,7 @@ final class ScaleWorkload {
                 .setAddress(address(service, endpoint))
                 .setZone("east")
                 .addPorts(Port.newBuilder().setName("http").setNumber(8080));
-        var unused = discovery.register(
+        var _ = discovery.register(
                 RegisterRequest.newBuilder().setInstance(instance).build());
     }
 

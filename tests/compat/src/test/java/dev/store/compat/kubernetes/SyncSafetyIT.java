@@ -93,7 +93,7 @@ class SyncSafetyIT {
         sync.awaitInstances("web");
         second.close();
         sync.annotate("services/web", "service", "web");
-        var unused = sync.start("east", FLAGS);
+        var _ = sync.start("east", FLAGS);
         kubelet.runPod(sync.namespace, "web-2", Map.of("app", "web"), "10.1.0.3", "a");
         sync.awaitInstances("web", "10.1.0.3");
         sync.awaitEvent("web", "AnnotationIgnored", "store.dev/weight");
@@ -390,7 +390,7 @@ class SyncSafetyIT {
                 SyncFixture.json("{metadata: {name: refuse}, spec: {policyName: refuse, validationActions: [Deny]}}")
                         .toString());
         sync.register("db", "10.2.0.2");
-        var unused = sync.start("east", "--to-istio=db");
+        var _ = sync.start("east", "--to-istio=db");
         sync.eventually(
                 () -> assertThat(sync.read("serviceentries/db").toString()).contains("10.2.0.1"));
 

@@ -73,7 +73,7 @@ public final class Backend implements AutoCloseable {
             BufferedReader in = RawHttp.reader(connection);
             while (true) {
                 RawHttp.Head request = RawHttp.read(in);
-                var unused = in.skip(Long.parseLong("0" + request.header("content-length")));
+                var _ = in.skip(Long.parseLong("0" + request.header("content-length")));
                 if (!request.header("x-record").isEmpty()) {
                     requests.add(request);
                 }

@@ -51,7 +51,7 @@ public final class EnvoyProcess implements AutoCloseable {
 
     /** Waits until the probe succeeds. If it never does, stops Envoy and fails with its log. */
     public EnvoyProcess awaitReady(BooleanSupplier probe) {
-        var unused = process.awaitReady(probe);
+        var _ = process.awaitReady(probe);
         return this;
     }
 

@@ -53,7 +53,7 @@ public final class SecuredCluster {
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
         channel = ClientInterceptors.intercept(
                 node.client().channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
-        var unused = AccessGrpc.newBlockingStub(channel)
+        var _ = AccessGrpc.newBlockingStub(channel)
                 .setAccessMode(SetAccessModeRequest.newBuilder()
                         .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                         .build());
@@ -80,7 +80,7 @@ public final class SecuredCluster {
 
     /** Creates a user with the role {@code reader}, for which the node has no certificate. */
     void addReader(String name) {
-        var unused = AccessGrpc.newBlockingStub(channel)
+        var _ = AccessGrpc.newBlockingStub(channel)
                 .changeUser(ChangeUserRequest.newBuilder()
                         .setName(name)
                         .setCreate(true)

@@ -133,7 +133,7 @@ public final class SecuredMesh implements AutoCloseable {
     }
 
     public void register(Instance.Builder instance) {
-        var unused = DiscoveryGrpc.newBlockingStub(cluster.channel())
+        var _ = DiscoveryGrpc.newBlockingStub(cluster.channel())
                 .register(RegisterRequest.newBuilder()
                         .setNamespace(namespace)
                         .setInstance(instance)
@@ -142,7 +142,7 @@ public final class SecuredMesh implements AutoCloseable {
 
     /** Publishes a YAML entry, such as a policy in the group {@code store.traffic}. */
     public void publish(String group, String name, String yaml) {
-        var unused = ConfigGrpc.newBlockingStub(cluster.channel())
+        var _ = ConfigGrpc.newBlockingStub(cluster.channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder()

@@ -341,7 +341,7 @@ class SidecarIT {
         mesh.store(0, "role add sidecars-other && bin/store role grant sidecars-other read other --kind services");
         AccessGrpc.AccessBlockingStub access =
                 AccessGrpc.newBlockingStub(mesh.cluster().channel());
-        var unused = access.changeUser(ChangeUserRequest.newBuilder()
+        var _ = access.changeUser(ChangeUserRequest.newBuilder()
                 .setName("vault")
                 .addRemoveRoles("reader")
                 .addAddRoles("sidecars-other")
@@ -350,7 +350,7 @@ class SidecarIT {
             vault.await("a denial", () -> TELLER.call("POST", "/pay/1") == 403);
             assertThat(warnings("vault")).anyMatch(warning -> warning.contains("denies all calls"));
         } finally {
-            var unusedRestored = access.changeUser(ChangeUserRequest.newBuilder()
+            var _ = access.changeUser(ChangeUserRequest.newBuilder()
                     .setName("vault")
                     .addAddRoles("reader")
                     .build());
@@ -360,7 +360,7 @@ class SidecarIT {
     @Test
     void aProxyReportsAMissingCertificateAndUsesItOnceItIsInstalled() {
         Caller late = new Caller("late", Ports.free(), Ports.free());
-        var unused = AccessGrpc.newBlockingStub(mesh.cluster().channel())
+        var _ = AccessGrpc.newBlockingStub(mesh.cluster().channel())
                 .changeUser(ChangeUserRequest.newBuilder()
                         .setName("late")
                         .setCreate(true)

@@ -75,7 +75,7 @@ final class ClientNetwork implements AutoCloseable {
             FaultProxy proxy = proxyOf(member);
             boolean hung = member.isPaused()
                     && pausedSince
-                            .computeIfAbsent(member, unused -> Instant.now())
+                            .computeIfAbsent(member, _ -> Instant.now())
                             .isBefore(Instant.now().minus(HEALTH_CHECK_DELAY));
             if (tries == members.size() || !(hung || proxy.isRefusing())) {
                 return proxy.address();

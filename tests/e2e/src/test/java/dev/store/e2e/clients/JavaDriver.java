@@ -174,7 +174,7 @@ final class JavaDriver {
 
     private void hold(String id, AutoCloseable resource, CompletableFuture<?> lost) {
         resources.put(id, resource);
-        var unused = lost.thenRun(() -> {
+        var _ = lost.thenRun(() -> {
             if (resources.containsKey(id)) {
                 print(id, "lost");
             }
@@ -191,7 +191,7 @@ final class JavaDriver {
                                         + leader.map(holder -> holder.value().utf8())
                                                 .orElse("")));
         resources.put(id, observation);
-        var unused = observation.ended().exceptionally(failure -> {
+        var _ = observation.ended().exceptionally(failure -> {
             print(id, "failed " + GrpcErrors.fromGrpc(failure).code());
             return null;
         });

@@ -98,7 +98,7 @@ class BackupIT {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8("leased"))
                 .setLeaseId(lease);
-        var unused =
+        var _ =
                 node.client().kv(CALL).put(PutRequest.newBuilder().setPut(put).build());
         return lease;
     }

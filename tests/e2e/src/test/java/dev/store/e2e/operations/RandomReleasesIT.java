@@ -132,10 +132,10 @@ class RandomReleasesIT {
         INSTANCES.forEach(
                 id -> subscribers.put(namespace + id, plan.as(Identity.of(id)).open()));
         // Its rejections quote what it has received.
-        var unused = plan.as(Identity.of("quoting")).start(change -> {
+        var _ = plan.as(Identity.of("quoting")).start(change -> {
             throw new IllegalStateException(change.version().text());
         });
-        unused = following(reader.namespace(namespace))
+        var _ = following(reader.namespace(namespace))
                 .as(Identity.of("reader"))
                 .start(new ConfigListener() {
                     @Override
@@ -195,7 +195,7 @@ class RandomReleasesIT {
         leader.kill();
         StoreCommand.Result result = running.join();
         leader.start();
-        var unused = awaitLeader();
+        var _ = awaitLeader();
         return result;
     }
 

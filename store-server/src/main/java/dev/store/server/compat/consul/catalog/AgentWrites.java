@@ -223,7 +223,7 @@ final class AgentWrites {
         CompletableFuture<ConsulPermissions> authorized = request.backend().requireSomeService(request);
         CompletableFuture<Boolean> readInTime = new CompletableFuture<>();
         var timer = request.context().eventLoop().schedule(() -> readInTime.complete(false), 1, TimeUnit.SECONDS);
-        var unused = authorized.thenAcceptBoth(readInTime, (permissions, inTime) -> {
+        var _ = authorized.thenAcceptBoth(readInTime, (permissions, inTime) -> {
             timer.cancel(false);
             if (!inTime) {
                 request.backend().renewCheck(request, permissions, id, status);

@@ -58,7 +58,7 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
             List<KeySelector> parts) {
         BlockingQueries.Watch watch = new Query(request, indexes, key, false).watch(parts);
         return (index, changed) -> {
-            var unused = request.lockState()
+            var _ = request.lockState()
                     .seenRevision(request, key.selected(), index)
                     .whenComplete((seen, failure) -> {
                         if (!changed.isDone()) {
@@ -87,7 +87,7 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
                                 .setKeys(keys)
                                 .setStartRevision(from))
                         .build());
-        var unused = changed.whenComplete((revision, failure) -> call.cancel("the blocking query has finished", null));
+        var _ = changed.whenComplete((revision, failure) -> call.cancel("the blocking query has finished", null));
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class BlockingQueries {
                         && !request.params().has("consistent")
                 ? request.backend().awaitFresh(request, read)
                 : CompletableFuture.completedFuture(null);
-        var unused = confirmed.exceptionally(failure -> {
+        var _ = confirmed.exceptionally(failure -> {
             changed.completeExceptionally(failure);
             return null;
         });

@@ -25,7 +25,7 @@ final class CatalogChanges implements ServiceDirectory.ChangeListener {
             }
         };
         waiters.subscribe(namespace, check);
-        var unused = changed.whenComplete((revision, failure) -> waiters.unsubscribe(namespace, check));
+        var _ = changed.whenComplete((revision, failure) -> waiters.unsubscribe(namespace, check));
         check.run();
     }
 

@@ -209,7 +209,7 @@ public final class ConsulBackend {
         if (lease != 0
                 && lookup.mayWrite(owner)
                 && reported.getNumber() <= owner.state().getStatusValue()) {
-            var unused = context.replica().keepAliveSoon(lookup.namespace(), List.of(lease));
+            var _ = context.replica().keepAliveSoon(lookup.namespace(), List.of(lease));
         }
     }
 
@@ -267,7 +267,7 @@ public final class ConsulBackend {
                 .lease(leaseId)
                 .filter(lease -> lease.attachedKeys() == 0)
                 .isPresent()) {
-            var unused = context.records()
+            var _ = context.records()
                     .commit(RecordCommand.by(JOB.in(request.namespace()))
                             .revoke(leaseId)
                             .build());

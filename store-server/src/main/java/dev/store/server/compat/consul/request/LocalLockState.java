@@ -128,13 +128,13 @@ public final class LocalLockState {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         if (delay.compareTo(Limits.LEASE_TTL_MIN) < 0) {
             Runnable revoke = () -> {
-                var unused = context.records()
+                var _ = context.records()
                         .commit(RecordCommand.by(JOB.in(namespace))
                                 .revoke(lease)
                                 .build())
                         .whenComplete((result, failure) -> ended.complete(null));
             };
-            var unused = context.threads().timer().schedule(revoke, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = context.threads().timer().schedule(revoke, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
         return delay.compareTo(IMMEDIATE) < 0 ? ended : CompletableFuture.completedFuture(null);
     }

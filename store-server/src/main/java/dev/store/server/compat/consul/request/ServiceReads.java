@@ -257,7 +257,7 @@ public final class ServiceReads {
                 return;
             }
             // If the caller cannot be identified, the first watch reports that.
-            var unused = request.backend()
+            var _ = request.backend()
                     .permissions(request)
                     .thenAccept(permissions -> others.stream()
                             .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
@@ -273,7 +273,7 @@ public final class ServiceReads {
     /** Waits for a change of any service or node. */
     public static BlockingQueries.Watch changes(ConsulRequest request) {
         return (index, changed) -> {
-            var unused = request.backend().requireAllServices(request).whenComplete((permissions, failure) -> {
+            var _ = request.backend().requireAllServices(request).whenComplete((permissions, failure) -> {
                 if (failure != null) {
                     changed.completeExceptionally(failure);
                     return;
@@ -351,6 +351,6 @@ public final class ServiceReads {
                 response.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
             }
         });
-        var unused = response.whenComplete((done, failure) -> call.cancel("the blocking query has finished", null));
+        var _ = response.whenComplete((done, failure) -> call.cancel("the blocking query has finished", null));
     }
 }

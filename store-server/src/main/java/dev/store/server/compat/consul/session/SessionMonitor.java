@@ -58,7 +58,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
     public void changed(String namespace, Set<String> services) {
         markChanged(namespace);
         if (context.replica().isLeader()) {
-            var unused = awaitExamined(namespace);
+            var _ = awaitExamined(namespace);
         }
     }
 
@@ -86,7 +86,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
         }
         Pass next = new Pass();
         passes.put(namespace, next);
-        var unused = before.thenComposeAsync(
+        var _ = before.thenComposeAsync(
                         ready -> run(namespace, next), context.threads().watches())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -128,7 +128,7 @@ public final class SessionMonitor implements ServiceDirectory.ChangeListener {
                     .toList();
         }
         for (String namespace : namespaces) {
-            var unused = awaitExamined(namespace);
+            var _ = awaitExamined(namespace);
         }
     }
 }

@@ -171,7 +171,7 @@ public final class EtcdElections implements BindableService {
         quotas.countCallAsWatch(caller.namespace());
         ObserveCall observer = new ObserveCall(context, call, KeySelection.queuePrefix(request.getName()));
         observers.add(observer);
-        var unused = observer.whenClosed().thenRun(() -> observers.remove(observer));
+        var _ = observer.whenClosed().thenRun(() -> observers.remove(observer));
         observer.start();
     }
 

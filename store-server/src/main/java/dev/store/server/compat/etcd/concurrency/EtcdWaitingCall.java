@@ -119,7 +119,7 @@ final class EtcdWaitingCall<R> {
 
     private void leave(Position position) {
         // If this fails, the key is still deleted when its lease expires.
-        var unused = queue.leave(caller, position.key(), position.createRevision());
+        var _ = queue.leave(caller, position.key(), position.createRevision());
     }
 
     /** Fails the call at shutdown. The client keeps its position when it retries on another member. */
@@ -156,7 +156,7 @@ final class EtcdWaitingCall<R> {
     }
 
     private <T> void then(CompletableFuture<T> work, java.util.function.Consumer<T> next) {
-        var unused = work.whenComplete((result, failure) -> {
+        var _ = work.whenComplete((result, failure) -> {
             if (failure == null) {
                 step(() -> next.accept(result));
             } else {

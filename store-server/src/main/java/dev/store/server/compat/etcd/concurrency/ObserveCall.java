@@ -62,7 +62,7 @@ final class ObserveCall extends ResponseStream<LeaderResponse> {
             load(view);
             return null;
         });
-        var unused = read.whenComplete((done, failure) -> {
+        var _ = read.whenComplete((done, failure) -> {
             if (failure != null) {
                 fail(failure);
             } else {

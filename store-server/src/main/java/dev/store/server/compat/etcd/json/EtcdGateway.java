@@ -97,7 +97,7 @@ final class EtcdGateway implements ClassifiedService {
             default -> stream(method, call, requests);
         };
         // A client that disconnects cancels the call. Otherwise it could acquire a lock that it would never release.
-        var unused = response.whenComplete().whenComplete((done, failure) -> {
+        var _ = response.whenComplete().whenComplete((done, failure) -> {
             if (failure != null) {
                 call.cancel("the client disconnected", failure);
             }

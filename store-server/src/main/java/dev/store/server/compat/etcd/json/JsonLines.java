@@ -37,7 +37,7 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
     public void onNext(Message message) {
         writeHeaders(HttpStatus.OK);
         if (out.tryWrite(HttpData.ofUtf8("{\"result\":" + JsonMessages.PRINTER.print(message) + "}\n"))) {
-            var unused = out.whenConsumed().thenRun(this::requestNext);
+            var _ = out.whenConsumed().thenRun(this::requestNext);
         }
     }
 
@@ -67,7 +67,7 @@ final class JsonLines implements ClientResponseObserver<Message, Message> {
         if (!headersWritten) {
             headersWritten = true;
             // If the client has already disconnected, the gateway cancels the call when the response fails.
-            var unused = out.tryWrite(ResponseHeaders.of(status, HttpHeaderNames.CONTENT_TYPE, MediaType.JSON));
+            var _ = out.tryWrite(ResponseHeaders.of(status, HttpHeaderNames.CONTENT_TYPE, MediaType.JSON));
         }
     }
 

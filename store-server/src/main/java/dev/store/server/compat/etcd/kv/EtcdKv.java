@@ -93,7 +93,7 @@ public final class EtcdKv implements BindableService {
         EtcdRangeStream.check(request);
         EtcdRangeStream stream = new EtcdRangeStream(context, request, call);
         stream.listen();
-        var unused = initialRevision
+        var _ = initialRevision
                 .beforeRead(request.getSerializable(), () -> reads.fresh(options(request.getSerializable())))
                 .whenComplete((revision, failure) -> {
                     if (failure == null) {

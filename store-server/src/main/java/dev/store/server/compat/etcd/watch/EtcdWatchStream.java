@@ -81,7 +81,7 @@ final class EtcdWatchStream extends WatchPump<WatchRequest> {
     @Override
     public void start() {
         listen();
-        var unused = context.initialRevision
+        var _ = context.initialRevision
                 .before(() -> CompletableFuture.completedFuture(true))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {

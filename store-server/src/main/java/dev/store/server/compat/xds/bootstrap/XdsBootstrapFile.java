@@ -64,7 +64,7 @@ public final class XdsBootstrapFile {
         }
         validateApplicationOptions();
         validateGateway();
-        var unused = CanaryCandidate.ofTrafficCaller(
+        var _ = CanaryCandidate.ofTrafficCaller(
                 ConfigInstance.newBuilder()
                         .setId(request.getNode())
                         .putAllLabels(request.getLabelsMap())
@@ -89,7 +89,7 @@ public final class XdsBootstrapFile {
                         "for Envoy",
                         "for gRPC only; proxies get their certificates from the members, see tls.proxy-certificates");
             }
-            var unused = SidecarPorts.of(request, namespace);
+            var _ = SidecarPorts.of(request, namespace);
         } else if (SidecarPorts.areRequested(request)) {
             throw invalid("apps, inbound or tcp", "for gRPC", "for Envoy only");
         } else if (request.getTelemetry().getSerializedSize() > 0) {

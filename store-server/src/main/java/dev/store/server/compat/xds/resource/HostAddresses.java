@@ -125,7 +125,7 @@ public final class HostAddresses {
 
     private void lookUp(String name, Host host) {
         // A name that cannot be resolved keeps its previous address.
-        var unused = resolver.find(name, TIMEOUT_MS).whenComplete((found, failure) -> {
+        var _ = resolver.find(name, TIMEOUT_MS).whenComplete((found, failure) -> {
             if (found == null) {
                 lookupFinished(host);
             } else {
@@ -133,7 +133,7 @@ public final class HostAddresses {
             }
         });
         if (!host.lookupFinished) {
-            var unusedToo = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     () -> lookupFinished(host),
                     CompletableFuture.delayedExecutor(FIRST_LOOKUP_WAIT_MS, TimeUnit.MILLISECONDS));
         }

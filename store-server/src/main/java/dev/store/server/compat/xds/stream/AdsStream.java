@@ -243,7 +243,7 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
 
     private void awaitRevision(long seen) {
         fresh = context.freshness().atLeast(seen);
-        var unused = fresh.whenComplete((revision, failure) -> wake());
+        var _ = fresh.whenComplete((revision, failure) -> wake());
     }
 
     /** Whether this member has caught up with what the client has already seen. */

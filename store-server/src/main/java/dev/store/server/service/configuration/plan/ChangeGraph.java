@@ -22,7 +22,7 @@ final class ChangeGraph {
         for (Change change : changes) {
             change.prerequisites()
                     .forEach(first -> dependents
-                            .computeIfAbsent(first, unused -> new ArrayList<>())
+                            .computeIfAbsent(first, _ -> new ArrayList<>())
                             .add(change));
         }
     }

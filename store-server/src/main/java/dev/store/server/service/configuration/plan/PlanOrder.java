@@ -106,7 +106,7 @@ final class PlanOrder {
         sets.forEach(set -> set.forEach(change -> firstOfSet.put(change, set.get(0))));
         Map<Change, List<List<Change>>> partsOfFirst = new HashMap<>();
         parts.forEach(part -> partsOfFirst
-                .computeIfAbsent(firstOfSet.get(part.get(0)), unused -> new ArrayList<>())
+                .computeIfAbsent(firstOfSet.get(part.get(0)), _ -> new ArrayList<>())
                 .add(part));
         return set -> fit(set) ? Stream.of(set) : Objects.requireNonNull(partsOfFirst.get(set.get(0))).stream();
     }

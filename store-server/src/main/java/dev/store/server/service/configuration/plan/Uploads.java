@@ -58,7 +58,7 @@ final class Uploads {
     /** Stores the request's part, and starts the planner once all parts are there. The planner must not block. */
     synchronized Progress advance(
             Key key, ConfigPlanRequest request, Function<List<ConfigSource>, CompletableFuture<MadePlan>> planner) {
-        Upload upload = uploads.computeIfAbsent(key, unused -> new Upload());
+        Upload upload = uploads.computeIfAbsent(key, _ -> new Upload());
         upload.usedNanos = nanoTime.getAsLong();
         if (request.hasSource() && upload.parts.putIfAbsent(request.getPart(), request.getSource()) == null) {
             upload.bytes += bytes(request.getSource());

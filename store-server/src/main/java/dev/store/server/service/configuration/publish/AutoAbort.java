@@ -168,7 +168,7 @@ public final class AutoAbort {
             if (stopped) {
                 return;
             }
-            var unused = context.records()
+            var _ = context.records()
                     .fresh(ReadOptions.getDefaultInstance())
                     .thenCompose(revision -> step())
                     .whenComplete((done, failure) -> {

@@ -161,7 +161,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
 
     /** The writes that the release would make for each schema (true) and each entry (false). It blocks. */
     public Map<Boolean, Map<EntryName, List<TxnOp>>> writes(KeyspaceView view) {
-        var unused = context.cleanup().isReached().join();
+        var _ = context.cleanup().isReached().join();
         Map<EntryName, Long> young = context.expiry().oldestToKeep(published).join();
         ByteString schema = RecordKey.of(RecordKind.CONFIG_SCHEMA);
         return write(view, view.revision(), young).command.build().getTxn().getThenList().stream()

@@ -306,7 +306,7 @@ public final class ReferenceCheck {
         try {
             all.addAll(Resolution.resolvedImports(content, stored, permissions, proposed, false, ownDrafts));
         } catch (StoreException e) {
-            var unused = Resolution.unknown(e);
+            var _ = Resolution.unknown(e);
         }
         return List.copyOf(all);
     }

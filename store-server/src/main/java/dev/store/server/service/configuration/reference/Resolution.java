@@ -163,7 +163,7 @@ final class Resolution {
         try {
             return Optional.of(resolved(content));
         } catch (StoreException e) {
-            var unused = isUnresolved(e) ? e : unknown(e);
+            var _ = isUnresolved(e) ? e : unknown(e);
             return Optional.empty();
         }
     }
@@ -219,7 +219,7 @@ final class Resolution {
     /** Returns null if the text resolves. */
     private @Nullable StoreException failure(EntryName name, ConfigType type, String text) {
         try {
-            var unused = resolve(name, type, text);
+            var _ = resolve(name, type, text);
             return null;
         } catch (StoreException e) {
             return isUnresolved(e) ? e : unknown(e);
@@ -242,7 +242,7 @@ final class Resolution {
         try {
             target = find(reference.target());
         } catch (StoreException e) {
-            var unused = unknown(e);
+            var _ = unknown(e);
             return null;
         }
         String subject = SpringNames.IMPORT + ": " + reference.target();

@@ -103,7 +103,7 @@ final class SpringBreakage {
         return deletedTargets
                 .computeIfAbsent(
                         reference,
-                        unused -> proposed.entrySet().stream()
+                        _ -> proposed.entrySet().stream()
                                 .filter(next -> next.getValue().getDeleted())
                                 .map(Map.Entry::getKey)
                                 .filter(name -> reference.matches(name) && check.mayRead(name))

@@ -136,7 +136,7 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
                             ErrorCode.GRAY_ACTIVE, name + " has a canary release here; promote or abort it first");
                 });
         if (selection.getSecretGroupsCount() > 0) {
-            var unused = context.secrets().prepare().join();
+            var _ = context.secrets().prepare().join();
         }
     }
 

@@ -57,7 +57,7 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
                 .map(item -> EntryName.of(fence.id().namespace(), item.getKey()))
                 .toList();
         // A refusal in a later step would leave half of a publication.
-        var unused = clearance.admit(context.records()
+        var _ = clearance.admit(context.records()
                 .reads()
                 .large(
                         LOCAL,

@@ -68,7 +68,7 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
     public void start() {
         context.threads().every(RELOAD_INTERVAL, "master-keys", () -> {
             if (context.settings().secrets().keyFile().isPresent()) {
-                var unused = reload();
+                var _ = reload();
             }
             logNewProblems();
         });

@@ -123,7 +123,7 @@ public final class ActiveChecks {
         for (ReplicaInfo.MemberAddress member : info.members()) {
             names.add(member.name());
             if (!member.name().equals(info.name())) {
-                var unused = others.at(member.clientEndpoint()).status().whenComplete((status, failure) -> {
+                var _ = others.at(member.clientEndpoint()).status().whenComplete((status, failure) -> {
                     if (failure == null) {
                         reachable.add(member.name());
                     } else {
@@ -177,7 +177,7 @@ public final class ActiveChecks {
         }
 
         private void probe() {
-            var unused = prober.probe(check).whenComplete((found, failure) -> {
+            var _ = prober.probe(check).whenComplete((found, failure) -> {
                 if (canceled) {
                     return;
                 }
@@ -194,7 +194,7 @@ public final class ActiveChecks {
             HealthStatus status = thresholds.after(found.status());
             CheckId id = check.id();
             try {
-                var unused = registry.report(
+                var _ = registry.report(
                                 JOB.in(id.namespace()),
                                 id.instance(),
                                 "",

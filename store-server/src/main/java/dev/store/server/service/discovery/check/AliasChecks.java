@@ -46,7 +46,7 @@ public final class AliasChecks {
         CheckState known = CheckStates.find(live, id.check());
         if ((known.getStatus() != result.status() || !known.getOutput().equals(result.output())) && inFlight.add(id)) {
             // After a failure the next run tries again.
-            var unused = registry.report(JOB.in(id.namespace()), id.instance(), "", result)
+            var _ = registry.report(JOB.in(id.namespace()), id.instance(), "", result)
                     .whenComplete((written, failure) -> inFlight.remove(id));
         }
     }

@@ -124,7 +124,7 @@ public final class CheckProber {
 
     private CompletableFuture<Result> tcp(ActiveCheck check, InetSocketAddress address) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        var unused = open(
+        var _ = open(
                         check,
                         address,
                         initializer(check, address, check.check().hasTls(), pipeline -> {}),
@@ -134,7 +134,7 @@ public final class CheckProber {
                     if (handshake == null) {
                         result.complete(Result.passing("connected"));
                     } else {
-                        var unusedListener = handshake
+                        var _ = handshake
                                 .handshakeFuture()
                                 .addListener(done -> result.complete(
                                         done.isSuccess()
@@ -151,7 +151,7 @@ public final class CheckProber {
         CompletableFuture<Result> result = new CompletableFuture<>();
         InetSocketAddress address = new InetSocketAddress(host, target.port());
         HttpProbe probe = new HttpProbe(target.authority(), target.request(), check.timeoutMs() / 4, result);
-        var unused = open(check, address, initializer(check, address, target.tls(), probe::install), result);
+        var _ = open(check, address, initializer(check, address, target.tls(), probe::install), result);
         return result.thenCompose(found -> {
             HttpProbe.Redirect redirect = probe.redirect();
             if (redirect == null || !target.request().getFollowRedirects()) {
@@ -182,7 +182,7 @@ public final class CheckProber {
                     @Override
                     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
                         // The result already reports the failure, so it need not be logged.
-                        var unused = context.close();
+                        var _ = context.close();
                     }
                 });
             }
@@ -202,7 +202,7 @@ public final class CheckProber {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(check.timeoutMs()))
                 .handler(handler)
                 .connect(address);
-        var unusedListener = connecting.addListener(done -> {
+        var _ = connecting.addListener(done -> {
             if (connecting.isSuccess()) {
                 Channel channel = connecting.channel();
                 // The outer timeout completes a different future. This one closes the connection.
@@ -210,9 +210,9 @@ public final class CheckProber {
                         () -> result.completeExceptionally(new TimeoutException()),
                         check.timeoutMs(),
                         TimeUnit.MILLISECONDS);
-                var unused = result.whenComplete((found, failure) -> {
+                var _ = result.whenComplete((found, failure) -> {
                     limit.cancel(false);
-                    var unusedClose = channel.close();
+                    var _ = channel.close();
                 });
                 opened.complete(channel);
             } else {
@@ -260,7 +260,7 @@ public final class CheckProber {
                         result.complete(Result.critical("no response"));
                     }
                 });
-        var unused = result.whenComplete((found, failure) -> channel.shutdownNow());
+        var _ = result.whenComplete((found, failure) -> channel.shutdownNow());
         return result;
     }
 }

@@ -101,7 +101,7 @@ final class HttpProbe {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            var unused = context.writeAndFlush(request());
+            var _ = context.writeAndFlush(request());
         }
 
         @Override
@@ -113,7 +113,7 @@ final class HttpProbe {
                 // Skip informational responses such as 100 and 103.
                 response = head.status().code() / 100 == 1 ? null : head;
                 if (response != null) {
-                    var unused = context.executor().schedule(this::finish, bodyMs, TimeUnit.MILLISECONDS);
+                    var _ = context.executor().schedule(this::finish, bodyMs, TimeUnit.MILLISECONDS);
                 }
             }
             if (message instanceof HttpContent content && response != null) {

@@ -84,7 +84,7 @@ final class CopyBatch {
         }
         services.forEach((service, exists) -> {
             ByteString key = InstanceKey.serviceRecord(RegionNames.copy(service, region));
-            var unused = exists ? full.put(key, ServiceRecord.getDefaultInstance()) : full.delete(key);
+            var _ = exists ? full.put(key, ServiceRecord.getDefaultInstance()) : full.delete(key);
         });
         services.clear();
         command = null;

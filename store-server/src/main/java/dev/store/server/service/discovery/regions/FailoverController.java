@@ -156,7 +156,7 @@ public final class FailoverController {
                 .build();
         CompletableFuture<CommandResult> written = records.commitAndAwaitViews(command);
         writing.add(key);
-        var unused = written.whenComplete((result, failure) -> {
+        var _ = written.whenComplete((result, failure) -> {
             writing.remove(key);
             if (failure == null && result.getTxn().getSucceeded()) {
                 LOG.info(

@@ -200,7 +200,7 @@ public final class InstanceReaper {
                             key.checkRecord(check.getName()), live.checkRevision(check.getName())));
         }
         inFlight.add(outage);
-        var unused = records.commit(command.build()).whenComplete((result, failure) -> {
+        var _ = records.commit(command.build()).whenComplete((result, failure) -> {
             inFlight.remove(outage);
             if (failure == null && result.getTxn().getSucceeded()) {
                 LOG.info(
@@ -260,7 +260,7 @@ public final class InstanceReaper {
             }
         }
         // If one instance has changed, the whole batch fails. The next run retries those that are still due.
-        var unused = records.commit(command.build())
+        var _ = records.commit(command.build())
                 .whenComplete((result, failure) -> batch.forEach(expiry -> inFlight.remove(expiry.live)));
     }
 }

@@ -67,7 +67,7 @@ public final class LeftoverExpiry {
             // If one of them is used again, the next run deletes the others.
             CompletableFuture<?> deletion = records.commitAndAwaitViews(command.build());
             inFlight.incrementAndGet();
-            var unused = deletion.whenComplete((result, failure) -> inFlight.decrementAndGet());
+            var _ = deletion.whenComplete((result, failure) -> inFlight.decrementAndGet());
         }
     }
 

@@ -355,7 +355,7 @@ public final class ServiceRegistry {
 
     private void reportLate(Caller caller, CheckId id, CheckResult result, long written) {
         // Skip the write if the check has a newer result, perhaps through another member.
-        var unused = attempt(
+        var _ = attempt(
                 caller,
                 id.instance(),
                 live -> live.checkRevision(id.check()) == written

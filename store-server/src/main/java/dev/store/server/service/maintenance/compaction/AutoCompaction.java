@@ -119,7 +119,7 @@ public final class AutoCompaction {
                 .command()
                 .setCompact(Compact.newBuilder().setRevision(target))
                 .build();
-        var unused = replica.propose(command).whenComplete((result, failure) -> {
+        var _ = replica.propose(command).whenComplete((result, failure) -> {
             if (failure != null) {
                 proposed = 0;
                 LOG.warn(

@@ -125,7 +125,7 @@ class ConsulSessionsTest {
         cluster.handLeadershipTo(cluster.follower());
         cluster.awaitReady();
 
-        var unused = cluster.leader()
+        var _ = cluster.leader()
                 .discovery()
                 .deregister(DeregisterRequest.newBuilder()
                         .setRef(InstanceRef.newBuilder()
@@ -248,7 +248,7 @@ class ConsulSessionsTest {
     }
 
     private void grant(long lease) {
-        var unused = cluster.leader()
+        var _ = cluster.leader()
                 .leases()
                 .grant(LeaseGrantRequest.newBuilder()
                         .setLeaseId(lease)
@@ -262,7 +262,7 @@ class ConsulSessionsTest {
                 .setValue(ByteString.copyFromUtf8(value.replace('\'', '"')))
                 .setLeaseId(lease)
                 .build();
-        var unused =
+        var _ =
                 cluster.leader().kv().put(PutRequest.newBuilder().setPut(put).build());
     }
 }

@@ -76,7 +76,7 @@ class EtcdAuthTest extends OneEtcdNode {
     /** Each test of this class starts with access control off. */
     @AfterEach
     void disable() {
-        var unused = AccessGrpc.newBlockingStub(node.channel())
+        var _ = AccessGrpc.newBlockingStub(node.channel())
                 .withInterceptors(credentials(tokenOf("root")))
                 .setAccessMode(SetAccessModeRequest.getDefaultInstance());
     }
@@ -92,7 +92,7 @@ class EtcdAuthTest extends OneEtcdNode {
                 Status.Code.FAILED_PRECONDITION,
                 "etcdserver: authentication is not enabled");
 
-        var unused = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
         String token = authenticate(name, PASSWORD);
         KVGrpc.KVBlockingStub keys = as(token, etcd.kv());
 
@@ -129,7 +129,7 @@ class EtcdAuthTest extends OneEtcdNode {
 
     @Test
     void theUserRootCannotBeRemovedWhileAuthIsEnabled() {
-        var unused = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
         AuthGrpc.AuthBlockingStub root = as(tokenOf("root"), etcd.auth());
 
         assertThat(root.authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled())
@@ -228,7 +228,7 @@ class EtcdAuthTest extends OneEtcdNode {
 
     @Test
     void aUserWithoutAPasswordCannotAuthenticate() {
-        var unused = AccessGrpc.newBlockingStub(node.channel())
+        var _ = AccessGrpc.newBlockingStub(node.channel())
                 .changeUser(ChangeUserRequest.newBuilder()
                         .setName(name)
                         .setCreate(true)
@@ -318,7 +318,7 @@ class EtcdAuthTest extends OneEtcdNode {
         etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
         etcd.auth().roleGrantPermission(permission(name, Permission.Type.READWRITE, key(""), end()));
         etcd.auth().userGrantRole(grant(name, name));
-        var unused = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = etcd.auth().authEnable(AuthEnableRequest.getDefaultInstance());
         return authenticate(name, PASSWORD);
     }
 
@@ -327,7 +327,7 @@ class EtcdAuthTest extends OneEtcdNode {
     }
 
     private void addUser(String user) {
-        var unused = etcd.auth()
+        var _ = etcd.auth()
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName(user)
                         .setPassword(PASSWORD)

@@ -40,7 +40,7 @@ class GatewayPermissionsTest extends OneNode {
                 String name = caller + path.getKey().replace('/', '-');
                 if (path.getKey().equals("/election/observe")) {
                     // An election without a leader sends no response.
-                    var unused = KVGrpc.newBlockingStub(permissions.as("root"))
+                    var _ = KVGrpc.newBlockingStub(permissions.as("root"))
                             .put(PutRequest.newBuilder()
                                     .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(name + "/1")))
                                     .build());

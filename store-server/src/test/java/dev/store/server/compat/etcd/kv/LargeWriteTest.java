@@ -47,7 +47,7 @@ class LargeWriteTest {
             Txn.Builder same = Txn.newBuilder();
             for (int i = 0; i < KEYS; i++) {
                 ByteString key = ByteString.copyFromUtf8("large" + i);
-                var unused = etcd.kv()
+                var _ = etcd.kv()
                         .put(PutRequest.newBuilder()
                                 .setKey(key)
                                 .setValue(ByteString.copyFrom(new byte[Limits.VALUE_BYTES]))

@@ -81,7 +81,7 @@ class GatewayPublicationTest {
         Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         cluster = TestCluster.start(directory, 1, settings);
-        var unused = TestAccessControl.enforce(cluster.node(0))
+        var _ = TestAccessControl.enforce(cluster.node(0))
                 .role(
                         "tenant",
                         Grant.newBuilder()

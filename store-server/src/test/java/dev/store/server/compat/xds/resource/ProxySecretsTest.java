@@ -48,7 +48,7 @@ class ProxySecretsTest {
         Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         cluster = TestCluster.start(directory, 1, settings);
-        var unused = TestAccessControl.enforce(cluster.node(0))
+        var _ = TestAccessControl.enforce(cluster.node(0))
                 .user("edge", "reader")
                 .user("nobody", "reader")
                 .user("boss", "administrator");
@@ -135,7 +135,7 @@ class ProxySecretsTest {
     void aDumpShowsTheCertificateWithoutItsKey() throws Exception {
         var client = ScriptedClient.stateOfTheWorld(as("edge"));
         client.send(ScriptedClient.subscribe(ResourceKind.SECRET, ProxySecrets.CERTIFICATE, ProxySecrets.CA_BUNDLE));
-        var unused = client.next();
+        var _ = client.next();
 
         var dump = XdsGrpc.newBlockingStub(as("boss"))
                 .dump(XdsDumpRequest.newBuilder().setNode("test").build());

@@ -192,7 +192,7 @@ class AdsServiceTest extends OneNode {
         client.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, "f"));
         assertThat(endpoints(client.next())).allMatch(f -> endpoints(f) == 1);
 
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .deregister(DeregisterRequest.newBuilder()
                         .setRef(InstanceRef.newBuilder()
                                 .setService("f")

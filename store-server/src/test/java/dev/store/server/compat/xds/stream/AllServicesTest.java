@@ -49,7 +49,7 @@ class AllServicesTest extends OneNode {
     }
 
     private void register(String service, String id) {
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
                                 .setService(service)
@@ -62,7 +62,7 @@ class AllServicesTest extends OneNode {
     }
 
     private void publishPolicy(String service, String policy) {
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()

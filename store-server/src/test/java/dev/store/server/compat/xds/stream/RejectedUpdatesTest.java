@@ -102,7 +102,7 @@ class RejectedUpdatesTest extends OneNode {
     }
 
     private void register(String service, String address, String zone) {
-        var unused = node().discovery()
+        var _ = node().discovery()
                 .register(RegisterRequest.newBuilder()
                         .setNamespace(namespace())
                         .setInstance(Instance.newBuilder()
@@ -116,7 +116,7 @@ class RejectedUpdatesTest extends OneNode {
     }
 
     private void publish(String service, String match) {
-        var unused = ConfigGrpc.newBlockingStub(node().channel())
+        var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace())
                         .addDrafts(ConfigDraft.newBuilder()

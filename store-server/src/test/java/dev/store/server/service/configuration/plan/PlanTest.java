@@ -348,7 +348,7 @@ class PlanTest extends OneNode {
 
     private void limitKeys(long keys) {
         QuotasGrpc.QuotasBlockingStub quotas = QuotasGrpc.newBlockingStub(node().channel());
-        var unused = quotas.setQuota(SetQuotaRequest.newBuilder()
+        var _ = quotas.setQuota(SetQuotaRequest.newBuilder()
                 .setNamespace(namespace())
                 .setQuota(Quota.newBuilder().setKeys(keys))
                 .build());

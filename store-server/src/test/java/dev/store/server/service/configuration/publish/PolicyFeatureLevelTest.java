@@ -60,7 +60,7 @@ class PolicyFeatureLevelTest {
                 neverCalled(ServiceDirectory.class),
                 (namespace, isTarget) -> Set.of(),
                 name -> List.of());
-        var unused = new PublishValidator(
+        var _ = new PublishValidator(
                         entries,
                         List.of(rule),
                         Authorizer.open(),

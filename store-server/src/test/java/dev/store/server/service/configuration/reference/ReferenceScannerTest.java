@@ -36,7 +36,7 @@ class ReferenceScannerTest {
         for (int round = 0; round < 20_000; round++) {
             String text = random.ints(8, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
             List<String> read = new ArrayList<>();
-            var unused = new PlaceholderResolver("n", name -> {
+            var _ = new PlaceholderResolver("n", name -> {
                         read.add("PLACEHOLDER " + name);
                         return ConfigEntry.getDefaultInstance();
                     })

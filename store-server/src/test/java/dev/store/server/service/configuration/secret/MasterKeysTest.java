@@ -151,7 +151,7 @@ class MasterKeysTest {
 
     private String newKey() throws IOException {
         Path file = Files.createTempDirectory(directory, "key").resolve("key");
-        var unused = MasterKeyFile.add(file);
+        var _ = MasterKeyFile.add(file);
         return Files.readString(file);
     }
 
@@ -176,7 +176,7 @@ class MasterKeysTest {
     }
 
     private void publish(int node, String name, boolean secret, boolean force) {
-        var unused = config(node)
+        var _ = config(node)
                 .publish(ConfigPublishRequest.newBuilder()
                         .setForce(force)
                         .addDrafts(ConfigDraft.newBuilder()

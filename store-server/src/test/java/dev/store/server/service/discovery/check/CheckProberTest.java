@@ -57,7 +57,7 @@ class CheckProberTest {
     @AfterEach
     void stop() {
         names.close();
-        var unused = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     private CheckProber.Result probe(int port, Check.Builder check) {

@@ -276,7 +276,7 @@ class RegistrationTest {
     }
 
     private static void register(String registration, Instance instance) {
-        var unused = member.discovery()
+        var _ = member.discovery()
                 .register(RegisterRequest.newBuilder()
                         .setInstance(instance)
                         .setRegistration(registration)

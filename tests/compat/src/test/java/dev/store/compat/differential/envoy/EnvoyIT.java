@@ -186,7 +186,7 @@ class EnvoyIT {
 
     @Test
     void aRateLimitHasOneBucketThatOtherTeamsDoNotRefill() throws IOException {
-        var unused = mesh.backend("login", "1");
+        var _ = mesh.backend("login", "1");
         mesh.publish("login", """
                 rateLimit: {requests: 3, per: 1h}
                 routes:
@@ -384,7 +384,7 @@ class EnvoyIT {
 
     @Test
     void aRequestMayBeQuietForMoreThanFiveMinutes() throws IOException {
-        var unused = mesh.backend("slow", "1");
+        var _ = mesh.backend("slow", "1");
         Envoy envoy = mesh.envoy();
         mesh.sync(envoy);
         assertThat(envoy.admin("/config_dump?resource=dynamic_listeners")).contains("\"stream_idle_timeout\": \"0s\"");

@@ -95,7 +95,7 @@ final class Mesh implements AutoCloseable {
     }
 
     void register(Instance.Builder instance) {
-        var unused = DiscoveryGrpc.newBlockingStub(channel)
+        var _ = DiscoveryGrpc.newBlockingStub(channel)
                 .register(RegisterRequest.newBuilder()
                         .setNamespace(namespace)
                         .setInstance(instance)
@@ -116,7 +116,7 @@ final class Mesh implements AutoCloseable {
     }
 
     void publish(String service, String yaml) {
-        var unused = ConfigGrpc.newBlockingStub(channel)
+        var _ = ConfigGrpc.newBlockingStub(channel)
                 .publish(ConfigPublishRequest.newBuilder()
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder()

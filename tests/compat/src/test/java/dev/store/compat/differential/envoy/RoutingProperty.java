@@ -40,7 +40,7 @@ final class RoutingProperty implements AutoCloseable {
         this.mesh = mesh;
         random = new RandomTraffic(seed);
         client = StoreClient.connect(endpoint);
-        var unused = mesh.backend("probe", "1");
+        var _ = mesh.backend("probe", "1");
         for (String service : RandomTraffic.SERVICES) {
             Stream.of("1", "2").forEach(version -> mesh.backend(service, version));
             balancers.put(

@@ -74,7 +74,7 @@ class EtcdKeysIT {
                         .setID(lease.getAsJsonObject().get("ID").getAsLong())
                         .build();
                 // The lease may have expired since it was listed.
-                var unused = CallResult.of(() -> server.leases().leaseRevoke(revoke));
+                var _ = CallResult.of(() -> server.leases().leaseRevoke(revoke));
             }
         }
         servers.reset();

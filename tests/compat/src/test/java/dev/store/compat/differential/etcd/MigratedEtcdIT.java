@@ -73,7 +73,7 @@ class MigratedEtcdIT {
         for (int i = 0; i < 300; i++) {
             random.revision(KeyComparison.revision(source));
             Message request = (i < 250 ? write() : random.put()).build();
-            var unused = CallResult.of(() -> KeyCalls.send(source, request));
+            var _ = CallResult.of(() -> KeyCalls.send(source, request));
         }
         for (int i = 0; i < LEASES.size(); i++) {
             KeyCalls.send(
