@@ -37,7 +37,7 @@ function ttlFields() {
  * @param {FormData} values those of `ttlFields`
  */
 async function grant(namespace, values) {
-    const ttl = Number(values.get("ttl")) * UNITS_MS[/** @type {keyof UNITS_MS} */ (values.get("unit"))];
+    const ttl = Number(values.get("ttl")) * UNITS_MS[/** @type {keyof typeof UNITS_MS} */ (values.get("unit"))];
     if (ttl > 365 * UNITS_MS.days) throw new Error("The time to live is too long. Choose at most 365 days.");
     return (await call("lease/grant", { namespace, ttl_ms: String(ttl) })).lease_id;
 }
