@@ -47,8 +47,6 @@ run_logged() {
 
 is_installed() {
   case $1 in
-    javac) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1) =~ javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)) ;;
-    go) [[ $(go version) =~ go1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ;;
     clickhouse-server) [ -x /usr/sbin/clickhouse-server ] ;;
     postgresql) compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
     python3-*) dpkg -s "$1" ;;
@@ -64,9 +62,7 @@ debian_packages_of() {
     etcd) echo etcd-server ;;
     etcdctl) echo etcd-client ;;
     gcc) echo gcc libc6-dev ;;
-    javac) echo openjdk-17-jdk-headless ;;
     mkfs.ext4) echo e2fsprogs ;;
-    mvn) echo maven ;;
     nginx) echo nginx-light ;;
     patroni) echo patroni python3-etcd ;;
     pgrep) echo procps ;;
@@ -79,29 +75,64 @@ debian_packages_of() {
   esac
 }
 
-# Puts the conda-forge package $1, given as NAME=VERSION, on the PATH.
-use() {
-  local directory=${STORE_PEERS:-$HOME/.cache/store-peers}/lint/${1/=/-}
+# These functions put the programs of package $1 on the PATH. It comes from conda-forge as NAME=VERSION, from PyPI as
+# NAME==VERSION, or from npm as NAME@VERSION.
+use() { use_package install_conda_package "$1"; }
+use_pypi() { use_package install_pypi_package "$1"; }
+use_npm() { use_package install_npm_package "$1"; }
+
+# Puts package $2 on the PATH. On first use, function $1 installs it into a directory of its own.
+use_package() {
+  local directory=${STORE_PEERS:-$HOME/.cache/store-peers}/lint/${2//[=@\/]/-}
   if [ ! -f "$directory/installed" ]; then
-    need micromamba
     rm -rf "$directory"
-    micromamba create -q -y -p "$directory" -c conda-forge "$1"
+    "$1" "$2" "$directory"
     touch "$directory/installed"
   fi
   PATH=$directory/bin:$PATH
 }
 
-# Installs those of the programs $1... that are missing.
+install_conda_package() {
+  need micromamba
+  micromamba create -q -y -p "$2" -c conda-forge "$1"
+}
+
+# Only the package's programs get on the PATH, because the environment's Python would hide the machine's.
+install_pypi_package() {
+  need python3
+  python3 -m venv "$2/venv"
+  "$2/venv/bin/pip" -q --disable-pip-version-check install "$1"
+  mkdir "$2/bin"
+  find "$2/venv/bin" -type f -executable -not -name 'pip*' -not -name 'python*' -exec ln -s -t "$2/bin" {} +
+}
+
+install_npm_package() {
+  need npm
+  npm install --silent --no-audit --no-fund --global --prefix "$2" "$1"
+}
+
+# Fails unless command $3... prints version $2 or a newer one. $1 is the product's name.
+require_version() {
+  local output found=
+  if output=$("${@:3}" 2>&1) && [[ $output =~ (^|$'\n')(javac\ |Apache\ Maven\ |go\ version\ go|Python\ |v)([0-9]+(\.[0-9]+)*) ]]; then
+    found=${BASH_REMATCH[3]}
+  fi
+  [ -n "$found" ] && printf '%s\n' "$2" "$found" | sort -C -V && return
+  fail "$1: ${found:-not found} (expected: $2 or newer); install it, so that '${*:3}' reports that version"
+}
+
+# Installs those of the programs $1... that are missing. Debian 12's toolchains are too old, so it only checks their versions.
 need() {
   local program packages missing=()
   for program in "$@"; do
+    case $program in
+      javac) require_version JDK 25 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version && continue ;;
+      mvn) require_version Maven 3.10 mvn -B --version && continue ;;
+      go) require_version Go 1.27 go version && continue ;;
+      python3) require_version Python 3.15 python3 --version && continue ;;
+      npm) require_version Node.js 26 node --version && continue ;;
+    esac
     if is_installed "$program"; then continue; fi
-    if [ "$program" = go ]; then
-      use go-nocgo=1.26.3
-      # The race detector needs cgo, which this package turns off by default.
-      export CGO_ENABLED=1 CC=gcc
-      continue
-    fi
     if [ "$program" = micromamba ]; then fail "$program was not found; install a current release, and put it on the PATH"; fi
     read -ra packages <<<"$(debian_packages_of "$program")"
     contains "${packages[0]}" "${missing[@]}" || missing+=("${packages[@]}")
@@ -129,14 +160,14 @@ programs_of() {
   for name in "$@"; do
     [ "$name" = report ] || echo javac mvn
     case ${name/scenarios/e2e} in
-      lint) echo gcc git micromamba npm ;;
-      console) echo chromium-headless-shell npm nginx openssl python3-venv ;;
+      lint) echo gcc git go micromamba npm python3 ;;
+      console) echo chromium-headless-shell npm nginx openssl python3 ;;
       integration) echo tc setpriv ;;
-      essential | clients | e2e) echo gcc git go micromamba pgrep ;;&
+      essential | clients | e2e) echo gcc git go micromamba pgrep python3 ;;&
       essential | faults | compat | kubernetes | e2e) echo curl gcc git jq mkfs.ext4 openssl setpriv tc ;;&
-      compat | e2e) echo dig etcdctl nginx npm promtool python3-venv redis-server ;;&
-      compat) echo clickhouse-server micromamba patroni postgresql python3-consul python3-etcd3 ;;
-      kubernetes) echo micromamba promtool ;;
+      compat | e2e) echo dig etcdctl nginx npm promtool python3 redis-server ;;&
+      compat) echo clickhouse-server go micromamba patroni postgresql python3-consul python3-etcd3 ;;
+      kubernetes) echo go micromamba promtool ;;
       e2e) echo adduser deb-systemd-helper ;;
       report) echo git python3 ;;
     esac

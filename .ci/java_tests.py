@@ -22,7 +22,7 @@ class Declaration:
     tags: set[str]
     abstract: bool = False
     supertypes: list[str] = field(default_factory=list)
-    methods: list["Declaration"] = field(default_factory=list)
+    methods: list[Declaration] = field(default_factory=list)
 
 
 @dataclass

@@ -52,6 +52,29 @@ class Checkout(unittest.TestCase):
         return output
 
 
+class ToolchainTest(Checkout):
+    """Tests the required versions, with scripts that print a version in place of the real programs."""
+
+    def need(self, name, program, output, exit_code):
+        self.write(f"fake/{program}", f"#!/bin/sh\n{output}\n").chmod(0o755)
+        return self.shell(f"JAVA_HOME= PATH=$PWD/fake:$PATH bash -ec 'source .ci/common.sh; need {name}'", exit_code)
+
+    def test_an_older_or_missing_toolchain_gets_one_message(self):
+        for name, program, output, older, required, newer in (
+            ("javac", "javac", "Picked up JAVA_TOOL_OPTIONS: -Xmx99m\njavac {}", "17.0.15", "25", "26.0.1"),
+            ("mvn", "mvn", "Apache Maven {}\nJava version: 25", "3.9.11", "3.10", "4.0.0"),
+            ("go", "go", "go version go{} linux/amd64", "1.26.3", "1.27", "1.27.1"),
+            ("python3", "python3", "Python {}", "3.9.18", "3.15", "3.15.1"),
+            ("npm", "node", "v{}", "20.19.0", "26", "26.0.0"),
+        ):
+            with self.subTest(name):
+                for version in (required, newer):
+                    self.assertEqual(self.need(name, program, f"echo '{output.format(version)}'", 0), "")
+                for script, found in ((f"echo '{output.format(older)}'", older), ("exit 127", "not found")):
+                    (message,) = self.need(name, program, script, 1).splitlines()
+                    self.assertIn(f": {found} (expected: {required} or newer)", message)
+
+
 class ReportTest(Checkout):
     """Tests the check that every test belongs to a script."""
 
