@@ -1,6 +1,6 @@
 # Builds an image from the unpacked tarball, which contains this file: docker build -t store .
-# The base image needs bash, glibc and a Java runtime of version 17 or newer.
-ARG BASE=eclipse-temurin:17-jre
+# The base image needs bash, glibc and a Java runtime of version 25 or newer.
+ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 
 COPY . /opt/store

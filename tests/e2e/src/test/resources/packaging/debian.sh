@@ -34,6 +34,20 @@ releases() { find /usr/lib/store/releases -mindepth 1 -maxdepth 1 | wc -l; }
 rm -f /etc/dpkg/dpkg.cfg.d/*
 # Otherwise each run of dpkg would index all man pages of the machine.
 rm -f /var/lib/man-db/auto-update
+
+# The JDK of the tests need not come from a package. This one declares it to dpkg, as the packages of Debian and Adoptium do.
+mkdir -p jdk/DEBIAN
+cat >jdk/DEBIAN/control <<END
+Package: test-jdk
+Version: 1
+Architecture: all
+Maintainer: Store maintainers <maintainers@store.invalid>
+Provides: java-runtime-headless (= $(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' /jdk/release))
+Description: the JDK in /jdk
+END
+dpkg-deb --build jdk jdk.deb
+dpkg -i jdk.deb
+
 package=$(echo /input/store_*.deb)
 prints 'systemctl enable --now store' dpkg -i "$package"
 prints /usr/sbin/nologin getent passwd store

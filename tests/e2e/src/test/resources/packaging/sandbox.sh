@@ -25,4 +25,4 @@ mkdir -m 755 "$root/input" "$root/jdk"
 mount --bind -o ro "$JAVA_HOME" "$root/jdk"
 install -m 644 "${0%/*}"/*.sh "$2" "$root/input"
 cd /
-exec chroot "$root" env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/jdk/bin STORE_TIMEOUT=2m bash "/input/$1"
+exec chroot "$root" env -i PATH=/jdk/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin STORE_TIMEOUT=2m bash "/input/$1"
