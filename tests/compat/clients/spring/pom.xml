@@ -10,8 +10,8 @@
   <version>0</version>
 
   <properties>
-    <boot>4.2.0</boot>
-    <cloud>2026.0.0</cloud>
+    <boot>4.2.1</boot>
+    <cloud>2026.0.1</cloud>
   </properties>
 
   <dependencyManagement>

@@ -16,17 +16,17 @@
         <dependency>
           <groupId>org.apache.zookeeper</groupId>
           <artifactId>zookeeper</artifactId>
-          <version>3.9.5</version>
+          <version>3.10.0</version>
         </dependency>
         <dependency>
           <groupId>commons-cli</groupId>
           <artifactId>commons-cli</artifactId>
-          <version>1.5.0</version>
+          <version>1.11.0</version>
         </dependency>
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
-          <version>2.0.13</version>
+          <version>2.0.20</version>
         </dependency>
       </dependencies>
     </profile>
@@ -36,16 +36,18 @@
         <dependency>
           <groupId>org.apache.dubbo</groupId>
           <artifactId>dubbo</artifactId>
-          <version>3.3.6</version>
+          <version>3.3.8</version>
         </dependency>
         <dependency>
           <groupId>org.apache.dubbo</groupId>
           <artifactId>dubbo-zookeeper-curator5-spring-boot-starter</artifactId>
+          <!-- The newest release of this artifact. -->
           <version>3.3.6</version>
         </dependency>
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
+          <!-- The program brings in the API of SLF4J 1. -->
           <version>1.7.36</version>
         </dependency>
       </dependencies>
@@ -57,14 +59,15 @@
           <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-dependencies</artifactId>
-            <version>3.5.16</version>
+            <version>4.0.11</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>
           <dependency>
             <groupId>org.springframework.cloud</groupId>
             <artifactId>spring-cloud-dependencies</artifactId>
-            <version>2025.0.0</version>
+            <!-- Spring Cloud Zookeeper 5.0.1 is the newest that Maven has. It belongs to this release, which needs Spring Boot 4.0. -->
+            <version>2025.1.1</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>
@@ -91,11 +94,13 @@
         <dependency>
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka_2.13</artifactId>
-          <version>3.9.1</version>
+          <!-- Kafka 4 no longer uses ZooKeeper. -->
+          <version>3.9.2</version>
         </dependency>
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
+          <!-- The program brings in the API of SLF4J 1. -->
           <version>1.7.36</version>
         </dependency>
       </dependencies>

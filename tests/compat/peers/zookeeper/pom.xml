@@ -9,21 +9,15 @@
   <description>The real ZooKeeper server that the differential tests compare Store with.</description>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The version that ZooKeeper is built with. -->
+    <netty.version>4.1.138.Final</netty.version>
   </properties>
   <dependencies>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.5</version>
+      <version>3.10.0</version>
       <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-transport-native-epoll</artifactId>
-        </exclusion>
         <!-- Logback's default level is debug. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -34,13 +28,18 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
     </dependency>
     <!-- The TLS port needs these classes, but not their native library. -->
     <dependency>
       <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <version>${netty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
-      <version>4.1.130.Final</version>
+      <version>${netty.version}</version>
     </dependency>
     <!-- The server needs these libraries, but does not bring them in itself. -->
     <dependency>
@@ -51,7 +50,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.12</version>
+      <version>1.1.10.13</version>
     </dependency>
   </dependencies>
 </project>

@@ -6,15 +6,15 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.0.2</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>check</groupId>
   <artifactId>check</artifactId>
   <version>1</version>
   <properties>
-    <java.version>17</java.version>
-    <spring-cloud.version>2025.1.1</spring-cloud.version>
+    <java.version>25</java.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
   <dependencyManagement>
     <dependencies>
