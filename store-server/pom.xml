@@ -190,25 +190,26 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <!-- The web console's libraries: Lit, CodeMirror and uPlot, with everything that they import. Their own dependencies are
-         version ranges, so they are excluded and listed here. console/package.json has the same versions, for the type check. -->
+         version ranges, so they are excluded and listed here. console/package.json has the same versions, for the type check.
+         These are the newest versions that Maven has; npm can have newer ones. -->
     <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>3.3.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>3.3.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId><version>4.2.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId><version>4.2.2</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>3.3.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>3.3.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId><version>2.1.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId><version>2.1.2</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>commands</artifactId><version>6.8.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>commands</artifactId><version>6.10.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -216,35 +217,35 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-yaml</artifactId><version>6.1.2</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-yaml</artifactId><version>6.1.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>language</artifactId><version>6.11.2</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>language</artifactId><version>6.12.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lint</artifactId><version>6.8.5</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lint</artifactId><version>6.9.5</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>search</artifactId><version>6.5.11</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>search</artifactId><version>6.6.0</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>state</artifactId><version>6.5.2</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>state</artifactId><version>6.6.0</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>view</artifactId><version>6.38.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>view</artifactId><version>6.41.0</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>common</artifactId><version>1.2.3</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>common</artifactId><version>1.5.1</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>highlight</artifactId><version>1.2.1</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>highlight</artifactId><version>1.2.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -252,11 +253,11 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>lr</artifactId><version>1.4.2</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>lr</artifactId><version>1.4.8</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>yaml</artifactId><version>1.0.3</version><scope>runtime</scope>
+      <groupId>org.mvnpm.at.lezer</groupId><artifactId>yaml</artifactId><version>1.0.4</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -268,7 +269,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>style-mod</artifactId><version>4.1.2</version><scope>runtime</scope>
+      <groupId>org.mvnpm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -331,9 +332,9 @@
               <excludes>**/development/**,**/node/**,**/test/**,**/decorators/**,**/*.config.js,**/*.cjs.js,**/*.iife*.js</excludes>
               <outputDirectory>${project.build.outputDirectory}/${console.path}/lib</outputDirectory>
               <fileMappers>
-                <!-- META-INF/resources/_static/NAME/VERSION/FILE becomes NAME/FILE. -->
+                <!-- META-INF/resources/_static/[at/SCOPE/]NAME/VERSION/FILE becomes NAME/FILE. -->
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
-                  <pattern>^META-INF/resources/[^/]+/([^/]+)/[^/]+/</pattern>
+                  <pattern>^META-INF/resources/[^/]+/(?:at/[^/]+/)?([^/]+)/[^/]+/</pattern>
                   <replacement>$1/</replacement>
                 </fileMapper>
               </fileMappers>
