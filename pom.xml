@@ -90,7 +90,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Each Spring Cloud release supports certain Spring Boot releases: change them together. -->
     <spring-boot.version>4.2.1</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Test and benchmark libraries. -->

@@ -137,8 +137,7 @@ final class SecurityCommand implements Callable<Integer> {
                 LoginRequest.newBuilder().setUser("bench").setPassword(PASSWORD).build();
         AtomicLong succeeded = new AtomicLong();
         Runnable logIn = () -> {
-            var _ =
-                    connections.request(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
+            var _ = connections.request(1, AccessGrpc.getLoginMethod(), login).thenRun(succeeded::incrementAndGet);
         };
         Side with = new Side(SECURED + LOGINS, connections, cluster);
         // The first logins make the JVMs recompile the write path.

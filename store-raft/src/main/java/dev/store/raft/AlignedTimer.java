@@ -34,8 +34,7 @@ public final class AlignedTimer {
 
     private void scheduleNext() {
         try {
-            var _ =
-                    executor.schedule(this::run, nanosToNextRun(System.nanoTime(), periodNanos), TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(this::run, nanosToNextRun(System.nanoTime(), periodNanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The executor has shut down.
         }

@@ -25,8 +25,6 @@ import dev.store.api.v1.DeleteRequest;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.KVGrpc;
-import dev.store.api.v1.KeySelector;
-import dev.store.api.v1.KeySpan;
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseKeepAliveRequest;
 import dev.store.api.v1.LeaseListRequest;
@@ -35,16 +33,12 @@ import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
-import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeChunk;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
 import dev.store.api.v1.StatusRequest;
-import dev.store.api.v1.Txn;
-import dev.store.api.v1.TxnOp;
-import dev.store.api.v1.TxnRequest;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.CallOptions;
@@ -272,10 +266,7 @@ class OneNodeTest {
                         ErrorCode.INVALID_ARGUMENT,
                         "span.start: \"b\"",
                         () -> node.kv().range(range(span("b", "a")))),
-                bad(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "revision: -1",
-                        () -> getAt(-1)),
+                bad(ErrorCode.INVALID_ARGUMENT, "revision: -1", () -> getAt(-1)),
                 bad(
                         ErrorCode.INVALID_ARGUMENT,
                         "limit: 10001",
@@ -307,10 +298,7 @@ class OneNodeTest {
 
     static Stream<Arguments> notFound() {
         return Stream.of(
-                bad(
-                        ErrorCode.FUTURE_REVISION,
-                        "1000000",
-                        () -> getAt(1_000_000)),
+                bad(ErrorCode.FUTURE_REVISION, "1000000", () -> getAt(1_000_000)),
                 bad(
                         ErrorCode.FUTURE_REVISION,
                         "1000000",
@@ -436,8 +424,12 @@ class OneNodeTest {
     };
 
     private static void getAt(long revision) {
- node.kv().get(GetRequest.newBuilder().setKey(key("k")).setRevision(revision).build());
-}
+        node.kv()
+                .get(GetRequest.newBuilder()
+                        .setKey(key("k"))
+                        .setRevision(revision)
+                        .build());
+    }
 
     private static StoreException failure(Executable call) {
         Throwable thrown = catchThrowableOfType(Throwable.class, call::execute);

@@ -97,8 +97,7 @@ final class EtcdSecurity {
 
     /** Adds a user with a role of the same name. */
     private void addUser(AuthGrpc.AuthBlockingStub auth, String name) {
-        var _ =
-                auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+        var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
         var _ = auth.userAdd(AuthUserAddRequest.newBuilder()
                 .setName(name)
                 .setPassword(password)

@@ -1,7 +1,6 @@
 package dev.store.api.client;
 
 import dev.store.api.v1.Compare;
-import java.util.Objects;
 
 /**
  * A compare of a {@link Transaction}, on one key or on every existing key of a range. Immutable.

@@ -2,7 +2,6 @@ package dev.store.api.client;
 
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.LockGuard;
-import java.util.Objects;
 
 /** A deletion of keys. Created by {@link Op#delete}; immutable. It is not an error if no key matches. */
 public final class DeleteOp implements Op {

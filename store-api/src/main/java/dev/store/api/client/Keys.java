@@ -3,7 +3,6 @@ package dev.store.api.client;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
-import java.util.Objects;
 
 /** Selects keys of a namespace: one key, all keys with a prefix, or a half-open interval. */
 public final class Keys {

@@ -2,7 +2,6 @@ package dev.store.api.client;
 
 import dev.store.api.v1.LockGuard;
 import dev.store.api.v1.Put;
-import java.util.Objects;
 
 /** A put of one key. Created by {@link Op#put}; immutable. */
 public final class PutOp implements Op {

@@ -2,7 +2,6 @@ package dev.store.api.client;
 
 import dev.store.api.v1.Range;
 import dev.store.api.v1.SortOrder;
-import java.util.Objects;
 
 /** A read of a range of keys. Created by {@link Op#range}; immutable. */
 public final class RangeOp implements Op {

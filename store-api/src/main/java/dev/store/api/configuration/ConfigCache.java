@@ -1,6 +1,5 @@
 package dev.store.api.configuration;
 
-import java.util.Collections;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.files.AbandonedFiles;
 import dev.store.api.files.PrivateFiles;
@@ -23,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -24,6 +24,7 @@ final class LoopbackRedirect implements AutoCloseable {
 
     /** The page takes the code out of the address bar. It is fixed, because a request can contain any text. */
     private final HttpServer server;
+
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final BlockingQueue<String> response = new ArrayBlockingQueue<>(1);
     private volatile @Nullable String state;
@@ -63,10 +64,9 @@ final class LoopbackRedirect implements AutoCloseable {
     private void respond(HttpExchange exchange) throws IOException {
         String query = exchange.getRequestURI().getRawQuery();
         boolean expected = state != null && query != null && ("&" + query + "&").contains("&state=" + state + "&");
-        byte[] page = page(
-                        expected
-                                ? "You can close this tab. The terminal shows the result of the login."
-                                : "This page does not belong to the running login. Open the URL that the terminal shows.")
+        byte[] page = page(expected
+                        ? "You can close this tab. The terminal shows the result of the login."
+                        : "This page does not belong to the running login. Open the URL that the terminal shows.")
                 .getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "text/html; charset=utf-8");

@@ -82,8 +82,7 @@ final class FeatureLevelNegotiator {
         } catch (RuntimeException e) {
             LOG.debug("cannot poll the members for their feature levels", e);
         }
-        var _ =
-                background.schedule(() -> repeat(background, interval), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = background.schedule(() -> repeat(background, interval), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** On the leader, asks all members for their feature level. */

@@ -35,7 +35,6 @@ import dev.store.raft.lease.LeaderLeaseKeeper;
 import dev.store.raft.v1.CheckpointLeases;
 import dev.store.raft.v1.Command;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -102,8 +102,7 @@ class InterruptedCatchUpTest {
         MembershipChange cancel = MembershipChange.newBuilder().setRemove("n2").build();
 
         Cluster.await("the change to be canceled", () -> {
-            var _ =
-                    Cluster.get(cluster.replica("n1").changeMembership(cancel).handle((removed, failure) -> true));
+            var _ = Cluster.get(cluster.replica("n1").changeMembership(cancel).handle((removed, failure) -> true));
             return underLock.isDone();
         });
 

@@ -1,6 +1,5 @@
 package dev.store.raft.consensus;
 
-import java.util.Collections;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeResult;
@@ -31,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -249,7 +249,9 @@ final class ReleasedLog {
             case 3 -> compare.setModRevision(test.keyspace.revision() / 2).build();
             case 4 -> compare.setLeaseId(randomLease()).build();
             default ->
-                compare.setOperator(Compare.Operator.OPERATOR_EQUAL).setExists(random.nextBoolean()).build();
+                compare.setOperator(Compare.Operator.OPERATOR_EQUAL)
+                        .setExists(random.nextBoolean())
+                        .build();
         };
     }
 

@@ -177,7 +177,8 @@ public record Distribution(Path home) {
             "-XX:ArchiveRelocationMode=0");
 
     /** Netty, protobuf and RocksDB use native access and {@code sun.misc.Unsafe}, about which the JVM would print warnings. */
-    private static final List<String> ACCESS = List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+    private static final List<String> ACCESS =
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
     /** Matches the line of {@code bin/store} that sets a server's default memory flags. Only a server sizes direct memory. */
     private static final Pattern FLAGS =

@@ -1,7 +1,6 @@
 package dev.store.spring.config;
 
 import java.util.List;
-import java.util.Objects;
 import org.springframework.boot.context.config.ConfigDataResource;
 
 /**

@@ -95,11 +95,9 @@ final class AutoRegistration
         }
         Threads started = new Threads(DaemonThread.named("store-registration"), DaemonThread.named("store-health"));
         threads = started;
-        var _ =
-                started.registration.scheduleWithFixedDelay(this::synchronize, 0, RETRY_SECONDS, TimeUnit.SECONDS);
+        var _ = started.registration.scheduleWithFixedDelay(this::synchronize, 0, RETRY_SECONDS, TimeUnit.SECONDS);
         long interval = healthInterval.isZero() ? 5_000 : healthInterval.toMillis();
-        var _ =
-                started.health.scheduleWithFixedDelay(this::checkHealth, interval, interval, TimeUnit.MILLISECONDS);
+        var _ = started.health.scheduleWithFixedDelay(this::checkHealth, interval, interval, TimeUnit.MILLISECONDS);
         readinessChanged();
     }
 

@@ -1,11 +1,11 @@
 package dev.store.raft.consensus.leadership;
 
-import java.util.Collections;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.raft.v1.KeepAliveReply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.store.raft.consensus.log;
 
-import java.util.Collections;
 import dev.store.raft.consensus.datadir.RaftIds;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;

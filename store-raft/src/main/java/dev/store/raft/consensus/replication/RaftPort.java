@@ -24,7 +24,6 @@ import dev.store.raft.consensus.transport.PeerExecutor;
 import dev.store.raft.consensus.transport.PeerRoutes;
 import dev.store.raft.consensus.transport.RecipientCheck;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +112,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(groupId, peers))
-                .setProperties(elections.atStart(RaftSettings.of(options, DataDirectory.raftDirectory(options.dataDirectory()).toFile())))
+                .setProperties(elections.atStart(RaftSettings.of(
+                        options,
+                        DataDirectory.raftDirectory(options.dataDirectory()).toFile())))
                 .setParameters(parameters)
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)

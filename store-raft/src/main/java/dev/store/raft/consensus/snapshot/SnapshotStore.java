@@ -221,7 +221,8 @@ public final class SnapshotStore implements StateMachineStorage {
                 all.add(read(entry, TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))));
             }
         }
-        all.sort(Comparator.comparingLong((Snapshot s) -> s.position().getIndex()).reversed());
+        all.sort(Comparator.comparingLong((Snapshot s) -> s.position().getIndex())
+                .reversed());
         return all;
     }
 

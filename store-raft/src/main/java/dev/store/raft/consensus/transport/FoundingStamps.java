@@ -112,13 +112,26 @@ public final class FoundingStamps implements ClientInterceptor {
     /** Returns a request with this member's id. */
     @SuppressWarnings("unchecked")
     <Q> Q stamp(Q message) {
-        return (Q) switch (message) {
-case AppendEntriesRequestProto append -> append.toBuilder().setServerRequest(header(append.getServerRequest())).build();
-case RequestVoteRequestProto vote -> vote.toBuilder().setServerRequest(header(vote.getServerRequest())).build();
-case InstallSnapshotRequestProto part -> part.toBuilder().setServerRequest(header(part.getServerRequest())).build();
-case StartLeaderElectionRequestProto election -> election.toBuilder().setServerRequest(header(election.getServerRequest())).build();
-default -> message;
-};
+        return (Q)
+                switch (message) {
+                    case AppendEntriesRequestProto append ->
+                        append.toBuilder()
+                                .setServerRequest(header(append.getServerRequest()))
+                                .build();
+                    case RequestVoteRequestProto vote ->
+                        vote.toBuilder()
+                                .setServerRequest(header(vote.getServerRequest()))
+                                .build();
+                    case InstallSnapshotRequestProto part ->
+                        part.toBuilder()
+                                .setServerRequest(header(part.getServerRequest()))
+                                .build();
+                    case StartLeaderElectionRequestProto election ->
+                        election.toBuilder()
+                                .setServerRequest(header(election.getServerRequest()))
+                                .build();
+                    default -> message;
+                };
     }
 
     @Override

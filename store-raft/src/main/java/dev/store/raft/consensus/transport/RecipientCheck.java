@@ -207,12 +207,12 @@ public final class RecipientCheck implements ServerInterceptor {
     /** The header that all requests between members have; null for a client's request. */
     private static @Nullable RaftRpcRequestProto request(Object message) {
         return switch (message) {
-case AppendEntriesRequestProto append -> append.getServerRequest();
-case RequestVoteRequestProto vote -> vote.getServerRequest();
-case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
-case StartLeaderElectionRequestProto election -> election.getServerRequest();
-case ReadIndexRequestProto read -> read.getServerRequest();
-default -> null;
-};
+            case AppendEntriesRequestProto append -> append.getServerRequest();
+            case RequestVoteRequestProto vote -> vote.getServerRequest();
+            case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+            case StartLeaderElectionRequestProto election -> election.getServerRequest();
+            case ReadIndexRequestProto read -> read.getServerRequest();
+            default -> null;
+        };
     }
 }

@@ -1,11 +1,11 @@
 package dev.store.raft.keyspace.mvcc;
 
-import java.util.Collections;
 import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;

@@ -172,7 +172,9 @@ public final class StagedRecords implements RecordSource {
             if (!rowsValid) {
                 return 1;
             }
-            return direction * Integer.signum(ByteString.unsignedLexicographicalComparator().compare(rows.scopedKey(), change.getKey()));
+            return direction
+                    * Integer.signum(
+                            ByteString.unsignedLexicographicalComparator().compare(rows.scopedKey(), change.getKey()));
         }
 
         private void nextChange() {

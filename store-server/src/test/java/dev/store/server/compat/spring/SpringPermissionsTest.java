@@ -82,8 +82,7 @@ class SpringPermissionsTest extends OneNode {
         assertThat(spring.get("orders/default", "Authorization", right).status())
                 .isEqualTo(403);
 
-        var _ =
-                access.changeUser(payments().setPassword("another horse").build());
+        var _ = access.changeUser(payments().setPassword("another horse").build());
         assertThat(status("Authorization", basic("payments", "another horse"))).isEqualTo(200);
         // A login is cached for a few seconds, but the old password must fail at once.
         assertThat(status("Authorization", right)).isEqualTo(401);

@@ -61,8 +61,7 @@ class ArchiverTest {
 
     private List<String> verify() throws IOException {
         List<String> problems = new ArrayList<>();
-        var _ =
-                backup.backups().verify("store", Moment.parse("latest"), result -> problems.addAll(result.problems()));
+        var _ = backup.backups().verify("store", Moment.parse("latest"), result -> problems.addAll(result.problems()));
         return problems;
     }
 

@@ -98,8 +98,7 @@ class BackupIT {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8("leased"))
                 .setLeaseId(lease);
-        var _ =
-                node.client().kv(CALL).put(PutRequest.newBuilder().setPut(put).build());
+        var _ = node.client().kv(CALL).put(PutRequest.newBuilder().setPut(put).build());
         return lease;
     }
 

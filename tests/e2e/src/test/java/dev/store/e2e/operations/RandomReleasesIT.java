@@ -135,19 +135,17 @@ class RandomReleasesIT {
         var _ = plan.as(Identity.of("quoting")).start(change -> {
             throw new IllegalStateException(change.version().text());
         });
-        var _ = following(reader.namespace(namespace))
-                .as(Identity.of("reader"))
-                .start(new ConfigListener() {
-                    @Override
-                    public void onChange(ConfigChange change) {
-                        unprivileged.add(change.version().text());
-                    }
+        var _ = following(reader.namespace(namespace)).as(Identity.of("reader")).start(new ConfigListener() {
+            @Override
+            public void onChange(ConfigChange change) {
+                unprivileged.add(change.version().text());
+            }
 
-                    @Override
-                    public void onUnresolved(ConfigName name, StoreException cause) {
-                        unprivileged.add(String.valueOf(cause.getMessage()));
-                    }
-                });
+            @Override
+            public void onUnresolved(ConfigName name, StoreException cause) {
+                unprivileged.add(String.valueOf(cause.getMessage()));
+            }
+        });
     }
 
     private static ConfigPlan following(StoreClient client) {

@@ -124,11 +124,7 @@ public final class CheckProber {
 
     private CompletableFuture<Result> tcp(ActiveCheck check, InetSocketAddress address) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        var _ = open(
-                        check,
-                        address,
-                        initializer(check, address, check.check().hasTls(), pipeline -> {}),
-                        result)
+        var _ = open(check, address, initializer(check, address, check.check().hasTls(), pipeline -> {}), result)
                 .thenAccept(channel -> {
                     SslHandler handshake = channel.pipeline().get(SslHandler.class);
                     if (handshake == null) {

@@ -262,7 +262,6 @@ class ConsulSessionsTest {
                 .setValue(ByteString.copyFromUtf8(value.replace('\'', '"')))
                 .setLeaseId(lease)
                 .build();
-        var _ =
-                cluster.leader().kv().put(PutRequest.newBuilder().setPut(put).build());
+        var _ = cluster.leader().kv().put(PutRequest.newBuilder().setPut(put).build());
     }
 }
