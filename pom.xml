@@ -120,6 +120,9 @@
     <test.tags.excluded>full,long</test.tags.excluded>
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
+    <!-- Failsafe has a switch of its own. -DskipTests skips the process tests too. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <test.heap>-Xms1g -Xmx1g</test.heap>
     <!-- Netty, protobuf and RocksDB use native access and sun.misc.Unsafe, about which the JVM would print warnings. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>

@@ -125,7 +125,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <skipTests>${kubernetes.skip}</skipTests>
+              <skipITs>${kubernetes.skip}</skipITs>
               <test>${kubernetes.test}</test>
               <forkCount>1</forkCount>
               <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>

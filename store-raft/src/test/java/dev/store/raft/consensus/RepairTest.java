@@ -3,6 +3,7 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.raft.PeerAddress;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
@@ -71,11 +72,13 @@ class RepairTest {
     void aMemberWhoseListOfMembersIsDamagedRepairsItself() throws IOException {
         try (Cluster cluster = start(3)) {
             String member = cluster.follower();
+            List<PeerAddress> founders = cluster.all();
             cluster.stop(member);
             Files.write(Harm.find(directory.resolve(member), "raft-meta.conf").getFirst(), new byte[] {-1});
 
-            assertThatThrownBy(() -> cluster.restart(member)).hasMessageContaining("raft-meta.conf");
-            cluster.restart(member);
+            assertThatThrownBy(() -> cluster.start(cluster.address(member), founders))
+                    .hasMessageContaining("raft-meta.conf");
+            cluster.start(cluster.address(member), founders);
 
             Cluster.await(
                     "the repair",

@@ -29,7 +29,7 @@ class CheckoutBuildTest {
             done
             """;
     private static final String JAVA = """
-            [[ $* != *Training* ]] || { echo training >>calls; exit; }
+            [[ $* != *.Training* ]] || { echo training >>calls; exit; }
             while [ "$1" != -cp ]; do shift; done
             eval "${WHILE_RUNNING:-}"
             echo "runs $(cat "${2%%:*}")"

@@ -125,7 +125,7 @@ class LauncherInstallationTest {
         assertThat(run(other, "server", "prepare").output()).contains("preparing");
         assertThat(run(home, "server", "prepare").output()).isEmpty();
 
-        assertThat(run(home, "server").output()).contains("archive of 1.0", "File=" + root + "/cache/");
+        assertThat(run(home, "server").output()).contains("archive of 1.0", "AOTCache=" + root + "/cache/");
         assertThat(run(other, "server").output()).contains("archive of 2.0");
     }
 

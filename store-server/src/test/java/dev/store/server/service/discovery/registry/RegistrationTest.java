@@ -19,6 +19,7 @@ import static dev.store.server.service.discovery.DiscoveryCalls.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.IntStream;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.Health;
 import dev.store.api.discovery.RegisteredInstance;
@@ -170,8 +171,12 @@ class RegistrationTest {
 
     @Test
     void aCanceledRegistrationIsRolledBackWithoutAffectingLaterOnes(TestInfo test) {
-        String service = service(test);
-        store.services().register(registration(service)).cancel(true);
+        // On a busy machine, the response can arrive before the cancellation.
+        String service = IntStream.range(0, 100)
+                .mapToObj(attempt -> service(test) + attempt)
+                .filter(name -> store.services().register(registration(name)).cancel(true))
+                .findFirst()
+                .orElseThrow();
         TestCluster.await("registered and rolled back", () -> {
             ServiceState state = other.services()
                     .resolve(ServiceQuery.of(service).every().linearizable())
