@@ -102,6 +102,35 @@ class SnapshotTest {
     }
 
     @Test
+    void followerWithOnlyEntryZeroCatchesUpFromALogThatStartsAtOne() {
+        try (Cluster cluster = Cluster.start(
+                directory,
+                3,
+                options -> new ReplicaOptions(
+                        options.self(),
+                        options.groupId(),
+                        options.initialMembers(),
+                        options.location(),
+                        options.timings(),
+                        new ReplicaOptions.Storage(16 << 20, 32 << 10, Duration.ofHours(1), 5),
+                        options.batching()))) {
+            String away = cluster.follower();
+            cluster.stop(away);
+            // The new term closes the segment that holds entry 0, so that it alone is purged.
+            String leader = cluster.transferLeadership(cluster.leader(), "");
+            cluster.putUntilPurged(leader, 0);
+            cluster.putWithRetries(leader, "k", "v");
+
+            cluster.restart(away);
+
+            Cluster.await(
+                    "the catch-up",
+                    Cluster.SNAPSHOT_TIMEOUT,
+                    () -> cluster.readLocal(away, "k").equals("v"));
+        }
+    }
+
+    @Test
     void entriesThatComeAgainAfterARestartAreSkipped() {
         try (Cluster cluster = Cluster.start(directory, 1, Cluster::tiny)) {
             cluster.leader();

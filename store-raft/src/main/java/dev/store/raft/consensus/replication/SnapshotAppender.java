@@ -78,6 +78,16 @@ class SnapshotAppender extends WakeOnDemandAppender {
         return () -> chunks;
     }
 
+    /**
+     * Also sends a snapshot to a follower that has only entry 0, if the log starts at 1. Ratis 3.3.1 takes the initial value 0
+     * of {@code FollowerInfo.getSnapshotIndex} for a snapshot at that index, and then sends entries that the follower refuses.
+     */
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return super.shouldInstallSnapshot(hasSnapshot)
+                || (getFollower().getNextIndex() == 1 && getPrevious(1) == null);
+    }
+
     private void verify(SnapshotInfo snapshot, FileInfo file) {
         try {
             persistent.snapshots().checks().beforeSending(snapshot, file);
