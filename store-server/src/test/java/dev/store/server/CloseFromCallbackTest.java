@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CloseFromCallbackTest extends OneNode {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private enum Callback {
+    enum Callback {
         ANSWER((client, close) -> {
             var _ = client.kv().get("k").thenRun(close);
         }),

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ final class ServerRuntime {
                 jars.add(jar);
             }
         }
-        return jars;
+        return Collections.unmodifiableList(jars);
     }
 
     private static InputStream open(String name) {

@@ -64,6 +64,7 @@ final class HostProgram {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static List<String> serverThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread ->

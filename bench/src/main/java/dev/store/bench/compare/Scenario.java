@@ -117,7 +117,7 @@ public enum Scenario {
             trial.record("64 clients, one lock: hand-overs/s", contended.perSecond());
         }
 
-        /** Fewer than in the other scenarios, because the creation of the znodes would warm the cluster up. */
+        // Fewer than in the other scenarios, because the creation of the znodes would warm the cluster up.
         @Override
         int keys() {
             return 10_000;

@@ -5,9 +5,6 @@ import dev.store.bench.load.HttpClients.Response;
 
 /** Reads and writes Consul's catalog over the first connection of an {@link HttpClients}. */
 final class Catalog {
-    private static final String INSTANCE = "{\"Node\":\"host\",\"Address\":\"10.0.0.1\",\"Service\":"
-            + "{\"Service\":\"%s\",\"ID\":\"%s\",\"Address\":\"10.0.0.1\",\"Port\":80}}";
-
     private final HttpClients clients;
 
     Catalog(HttpClients clients) {
@@ -21,8 +18,10 @@ final class Catalog {
 
     /** Registers or updates an instance. */
     void register(String service, String id) {
-        Response response = clients.send(0, "PUT", "/v1/catalog/register", INSTANCE.formatted(service, id))
-                .join();
+        String instance = """
+                {"Node":"host","Address":"10.0.0.1","Service":{"Service":"%s","ID":"%s","Address":"10.0.0.1","Port":80}}""".formatted(service, id);
+        Response response =
+                clients.send(0, "PUT", "/v1/catalog/register", instance).join();
         if (response.status() != 200) {
             throw new IllegalStateException("register " + service + ": " + response);
         }

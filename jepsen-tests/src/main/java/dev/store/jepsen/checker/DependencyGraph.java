@@ -82,7 +82,7 @@ final class DependencyGraph {
                         path.add(at);
                     }
                     Collections.reverse(path);
-                    return path;
+                    return Collections.unmodifiableList(path);
                 }
                 if (component.contains(next) && !cameFrom.containsKey(next)) {
                     cameFrom.put(next, node);

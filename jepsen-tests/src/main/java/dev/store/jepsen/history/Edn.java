@@ -37,34 +37,33 @@ final class Edn {
     }
 
     private static void write(@Nullable Object value, StringBuilder out) {
-        if (value == null) {
-            out.append("nil");
-        } else if (value instanceof Map<?, ?> map) {
-            out.append('{');
-            String separator = "";
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.append(separator).append(':').append(entry.getKey()).append(' ');
-                write(entry.getValue(), out);
-                separator = ", ";
+        switch (value) {
+            case null -> out.append("nil");
+            case Map<?, ?> map -> {
+                out.append('{');
+                String separator = "";
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    out.append(separator).append(':').append(entry.getKey()).append(' ');
+                    write(entry.getValue(), out);
+                    separator = ", ";
+                }
+                out.append('}');
             }
-            out.append('}');
-        } else if (value instanceof List<?> list) {
-            out.append('[');
-            String separator = "";
-            for (Object element : list) {
-                out.append(separator);
-                write(element, out);
-                separator = " ";
+            case List<?> list -> {
+                out.append('[');
+                String separator = "";
+                for (Object element : list) {
+                    out.append(separator);
+                    write(element, out);
+                    separator = " ";
+                }
+                out.append(']');
             }
-            out.append(']');
-        } else if (value instanceof String string) {
-            quote(string, out);
-        } else if (value instanceof Long || value instanceof Integer || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof Keyword) {
-            out.append(value);
-        } else {
-            throw new IllegalArgumentException(value.getClass() + " (expected: a value that EDN histories may hold)");
+            case String string -> quote(string, out);
+            case Long _, Integer _, Boolean _, Keyword _ -> out.append(value);
+            default ->
+                throw new IllegalArgumentException(
+                        value.getClass() + " (expected: a value that EDN histories may hold)");
         }
     }
 

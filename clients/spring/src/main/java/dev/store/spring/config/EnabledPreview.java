@@ -1,5 +1,6 @@
 package dev.store.spring.config;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ final class EnabledPreview {
     static boolean isEnabled(ConfigDataLocationResolverContext context) {
         ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
         return (bootstrap.isRegistered(Result.class)
-                        ? bootstrap.get(Result.class).enabled()
+                        ? Objects.requireNonNull(bootstrap.get(Result.class)).enabled()
                         : Optional.<Boolean>empty())
                 .or(() -> bind(context.getBinder()))
                 .orElse(true);

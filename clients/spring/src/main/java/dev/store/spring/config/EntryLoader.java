@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -21,7 +22,8 @@ final class EntryLoader implements ConfigDataLoader<EntryResource> {
         if (resource.equals(EntryResource.NONE)) {
             return ConfigData.EMPTY;
         }
-        FollowedEntries entries = context.getBootstrapContext().get(FollowedEntries.class);
+        FollowedEntries entries =
+                Objects.requireNonNull(context.getBootstrapContext().get(FollowedEntries.class));
         List<PropertySource<?>> sources = new ArrayList<>();
         for (EntryContent content : entries.read(resource)) {
             sources.addAll(parse(content));

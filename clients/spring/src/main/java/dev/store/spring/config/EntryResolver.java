@@ -8,7 +8,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,7 +75,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
                             ? new EntryResource(names(context, target, ""), part.isOptional(), Kind.APPLICATION)
                             : new EntryResource(List.of(target), part.isOptional(), Kind.ENTRY));
         }
-        return resources;
+        return Collections.unmodifiableList(resources);
     }
 
     @Override
@@ -93,7 +95,7 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
                 resources.add(new EntryResource(entries, part.isOptional(), kind));
             }
         }
-        return resources;
+        return Collections.unmodifiableList(resources);
     }
 
     /** Returns {@code GROUP/NAME} for one entry, or {@code GROUP/} for the application's entries. */
@@ -186,12 +188,13 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
     }
 
     private static void promote(ConfigurableBootstrapContext bootstrap, ConfigurableApplicationContext application) {
-        FollowedEntries entries = bootstrap.get(FollowedEntries.class);
+        FollowedEntries entries = Objects.requireNonNull(bootstrap.get(FollowedEntries.class));
         var beans = application.getBeanFactory();
         beans.registerSingleton("storeFollowedEntries", entries);
         ((DefaultSingletonBeanRegistry) beans).registerDisposableBean("storeFollowedEntries", entries::close);
         if (bootstrap.isRegistered(EnvironmentLoader.class)) {
-            beans.registerSingleton("storeEnvironmentLoader", bootstrap.get(EnvironmentLoader.class));
+            beans.registerSingleton(
+                    "storeEnvironmentLoader", Objects.requireNonNull(bootstrap.get(EnvironmentLoader.class)));
         }
         // This listener has the lowest precedence, so the beans in refresh scope have been created too.
         application.addApplicationListener(event -> {

@@ -1,5 +1,6 @@
 package dev.store.spring.config;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -36,7 +37,8 @@ final class StartListener implements ApplicationListener<ApplicationEnvironmentP
 
         @Override
         public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-            event.getBootstrapContext().get(EnvironmentLoader.class).started(event.getEnvironment());
+            Objects.requireNonNull(event.getBootstrapContext().get(EnvironmentLoader.class))
+                    .started(event.getEnvironment());
         }
     }
 
@@ -53,7 +55,7 @@ final class StartListener implements ApplicationListener<ApplicationEnvironmentP
                     && bootstrap.isRegistered(FollowedEntries.class)
                     // The failure of a child application is published here too.
                     && failed.getSpringApplication().getListeners().contains(this)) {
-                bootstrap.get(FollowedEntries.class).close();
+                Objects.requireNonNull(bootstrap.get(FollowedEntries.class)).close();
             }
         }
     }

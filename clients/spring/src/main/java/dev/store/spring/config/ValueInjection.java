@@ -3,6 +3,7 @@ package dev.store.spring.config;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.QualifierAnnotationAutowireCandidateResolver;
@@ -57,6 +58,6 @@ record ValueInjection(DependencyDescriptor point, String expression) {
                 points.add(new DependencyDescriptor(MethodParameter.forExecutable(executable, i), true));
             }
         }
-        return points;
+        return Collections.unmodifiableList(points);
     }
 }

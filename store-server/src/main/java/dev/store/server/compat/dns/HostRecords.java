@@ -164,7 +164,7 @@ final class HostRecords {
                 return List.of();
             }
         }
-        return hostNames;
+        return Collections.unmodifiableList(hostNames);
     }
 
     /** A name with a CNAME can have no other records, so addresses take precedence. */

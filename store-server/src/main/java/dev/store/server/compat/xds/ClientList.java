@@ -91,7 +91,7 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
         LocalDumpResponse.Builder page = LocalDumpResponse.newBuilder();
         registry.all().stream()
                 .filter(stream -> stream.description().getNode().equals(request.getNode()))
-                .min(Comparator.comparing(stream -> stream.description().getConnectedAtMs()))
+                .min(Comparator.comparingLong(stream -> stream.description().getConnectedAtMs()))
                 .ifPresent(stream -> fill(page, stream, request));
         return page.build();
     }

@@ -77,7 +77,7 @@ public final class ChangeFanOut<K, S> {
 
     /** Adds a subscriber. If it is the key's first, runs {@code onFirst} atomically with the addition. */
     public void subscribe(K key, S subscriber, Runnable onFirst) {
-        subscribers.compute(key, (unused, present) -> {
+        subscribers.compute(key, (_, present) -> {
             if (present == null) {
                 onFirst.run();
             }
@@ -93,7 +93,7 @@ public final class ChangeFanOut<K, S> {
 
     /** Removes a subscriber. If it was the key's last, runs {@code onLast} atomically with the removal. */
     public void unsubscribe(K key, S subscriber, Runnable onLast) {
-        subscribers.computeIfPresent(key, (unused, set) -> {
+        subscribers.computeIfPresent(key, (_, set) -> {
             set.remove(subscriber);
             if (!set.isEmpty()) {
                 return set;

@@ -27,6 +27,7 @@ public abstract class ResponseStream<A> {
     private volatile @Nullable Throwable failure;
 
     /** @param executor runs the pump */
+    @SuppressWarnings("this-escape") // The pump runs only after a wake-up.
     protected ResponseStream(ServerCallStreamObserver<A> call, Executor executor) {
         this.call = call;
         this.pump = new SerialTask(executor, this::run);

@@ -71,6 +71,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable ActiveSpan begin(MethodDescriptor<?, ?> method, Metadata headers) {
         Context caller = TraceHeaders.of(headers);
         // Trace a stream only as part of the client's trace. The client decides how long it lasts, so its duration
@@ -104,6 +105,7 @@ public final class Tracing implements CallTracer, WriteTraceListener, AutoClosea
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void applied(TraceContext caller, Steps steps) {
         Context parent = TraceHeaders.of(caller);
         if (parent == Context.root()) {

@@ -18,9 +18,9 @@ record HostClaim(String service, String host, PathCondition path) {
     /** The most specific host first, then the most specific path. Only policies that older versions stored can tie. */
     static final Comparator<HostClaim> PRECEDENCE = Comparator.comparing(
                     (HostClaim claim) -> claim.host.startsWith("*"))
-            .thenComparing(claim -> -claim.host.length())
+            .thenComparingInt(claim -> -claim.host.length())
             .thenComparing(claim -> claim.path.kind() != PathCondition.Kind.EXACT)
-            .thenComparing(claim -> -Math.max(1, claim.path.literal().length()))
+            .thenComparingInt(claim -> -Math.max(1, claim.path.literal().length()))
             .thenComparing(claim -> claim.path.kind())
             .thenComparing(HostClaim::service);
 

@@ -4,6 +4,7 @@ import dev.store.api.traffic.RequestPaths;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -126,7 +127,7 @@ public final class HostTable {
                 .filter(name -> !name.spelling.equals(usual.spelling))
                 .forEach(name -> rules.add(new Rule(name.entry.id, name.spelling, PathCondition.ANY)));
         rules.add(new Rule(usual.entry.id, "", PathCondition.ANY));
-        return rules;
+        return Collections.unmodifiableList(rules);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.store.api.traffic.RequestPaths;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficValueMatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -126,7 +127,7 @@ public record PathCondition(Kind kind, String value) {
             }
         }
         all.sort(Comparator.comparing(PathCondition::kind));
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** This condition as one on the {@code :path} header, which includes the query. A route has room for only one path condition. */

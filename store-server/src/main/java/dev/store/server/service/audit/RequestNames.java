@@ -100,21 +100,17 @@ final class RequestNames {
     }
 
     private static void item(JsonGenerator json, Object item, int deep) {
-        if (item instanceof Message message) {
-            write(json, message, deep - 1);
-        } else if (item instanceof Number number) {
-            json.writeNumber(number.longValue());
-        } else if (item instanceof Boolean truth) {
-            json.writeBoolean(truth);
-        } else if (item instanceof EnumValueDescriptor word) {
-            json.writeString(word.getName());
-        } else if (item instanceof ByteString bytes) {
-            json.writeString(truncate(
-                    bytes.isValidUtf8()
-                            ? bytes.toStringUtf8()
-                            : "0x" + HexFormat.of().formatHex(bytes.toByteArray())));
-        } else {
-            json.writeString(truncate(String.valueOf(item)));
+        switch (item) {
+            case Message message -> write(json, message, deep - 1);
+            case Number number -> json.writeNumber(number.longValue());
+            case Boolean truth -> json.writeBoolean(truth);
+            case EnumValueDescriptor word -> json.writeString(word.getName());
+            case ByteString bytes ->
+                json.writeString(truncate(
+                        bytes.isValidUtf8()
+                                ? bytes.toStringUtf8()
+                                : "0x" + HexFormat.of().formatHex(bytes.toByteArray())));
+            default -> json.writeString(truncate(String.valueOf(item)));
         }
     }
 

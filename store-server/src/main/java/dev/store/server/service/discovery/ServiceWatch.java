@@ -237,7 +237,7 @@ final class ServiceWatch extends Subscription {
         if (wanted.nodes()) {
             names.add(Instances.NODES);
         }
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     private @Nullable ServiceVersion current(String name) {

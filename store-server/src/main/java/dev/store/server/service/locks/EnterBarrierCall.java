@@ -12,6 +12,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.CommandResult;
 import io.grpc.stub.StreamObserver;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -145,7 +146,7 @@ final class EnterBarrierCall extends WaitingCall<EnterBarrierResponse> {
                 counted.put(other.getKey(), other.getValue());
             }
         }
-        return counted;
+        return Collections.unmodifiableMap(counted);
     }
 
     private CompletableFuture<?> open(Map<ByteString, Long> counted) {

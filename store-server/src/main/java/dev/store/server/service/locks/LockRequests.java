@@ -85,21 +85,21 @@ final class LockRequests {
 
     private static LockQueue queue(LockRequest request) {
         int permits = request.getPermits();
-        switch (request.getMode()) {
+        return switch (request.getMode()) {
             case LOCK_MODE_PERMIT -> {
                 between("permits", permits, 1, Limits.SEMAPHORE_PERMITS);
-                return LockQueue.semaphore(permits);
+                yield LockQueue.semaphore(permits);
             }
             case LOCK_MODE_EXCLUSIVE, LOCK_MODE_SHARED -> {
                 if (permits != 0) {
                     throw invalid("permits: " + permits + " (expected: 0 unless mode is LOCK_MODE_PERMIT)");
                 }
-                return request.getMode() == dev.store.api.v1.LockMode.LOCK_MODE_SHARED
+                yield request.getMode() == dev.store.api.v1.LockMode.LOCK_MODE_SHARED
                         ? LockQueue.SHARED
                         : LockQueue.EXCLUSIVE;
             }
             default -> throw invalid("mode: " + request.getModeValue() + " (expected: 0 to 2)");
-        }
+        };
     }
 
     /** Derives the lease id from the operation id, so that a retry uses the same lease as the stored result. */

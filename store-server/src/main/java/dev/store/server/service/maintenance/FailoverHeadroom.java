@@ -11,6 +11,7 @@ import dev.store.server.core.peer.v1.MaintenancePeerGrpc;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -113,7 +114,7 @@ final class FailoverHeadroom {
             found.add(
                     "if one member fails, the others lack the memory for all open calls and streams; add a member, or raise the heap");
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private static boolean overflows(

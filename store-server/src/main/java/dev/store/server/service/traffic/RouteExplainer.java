@@ -67,8 +67,7 @@ final class RouteExplainer {
     }
 
     /** The call that an explain request describes. */
-    record ExplainedCall(
-            TrafficExplainRequest request, @Override boolean keepsDoubleSlashes) implements TrafficCall {
+    record ExplainedCall(TrafficExplainRequest request, boolean keepsDoubleSlashes) implements TrafficCall {
         ExplainedCall(TrafficExplainRequest request) {
             this(request, false);
         }

@@ -1,6 +1,7 @@
 package dev.store.e2e.docs;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,7 +49,7 @@ record TypedCommand(String at, String text, List<String> shown) {
             }
             commands.add(new TypedCommand(snippet.toString(), text.toString(), new ArrayList<>()));
         }
-        return commands;
+        return Collections.unmodifiableList(commands);
     }
 
     /** The last line of the here document, function or loop that a line opens; empty if it opens none. */

@@ -65,7 +65,7 @@ public final class InstanceEdit {
                 .distinct()
                 .sorted(Comparator.comparing((ResolvedInstance other) ->
                                 !Instances.ref(other.registered()).equals(ref))
-                        .thenComparing(other -> -other.state().getModRevision()))
+                        .thenComparingLong(other -> -other.state().getModRevision()))
                 .toList();
         if (sorted.isEmpty()) {
             return new InstanceEdit(definition, 0);

@@ -41,6 +41,7 @@ import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.regions.RegionView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -332,6 +333,6 @@ public final class ConsulBackend {
             }
             members.add(state.build());
         }
-        return members;
+        return Collections.unmodifiableList(members);
     }
 }

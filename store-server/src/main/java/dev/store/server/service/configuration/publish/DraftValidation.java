@@ -28,6 +28,7 @@ import dev.store.server.service.configuration.schema.JsonSchema;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,7 +113,7 @@ public final class DraftValidation {
                             .setMessage(message)
                             .setWarning(true)
                             .build()));
-            return problems;
+            return Collections.unmodifiableList(problems);
         } catch (StoreException e) {
             if (e.code() == ErrorCode.CONTENT_MALFORMED) {
                 return List.of(syntaxError(e));

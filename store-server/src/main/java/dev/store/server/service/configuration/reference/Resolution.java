@@ -16,6 +16,7 @@ import dev.store.server.service.configuration.secret.SecretErrors;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -196,7 +197,7 @@ final class Resolution {
         if (failures.isEmpty() && isUnresolved(whole) && !isHidden(content)) {
             failures.add(new Failure("", String.valueOf(whole.getMessage()), null, true));
         }
-        return failures;
+        return Collections.unmodifiableList(failures);
     }
 
     private void addFailure(EntryName name, Map.Entry<String, EntryName> placeholder, List<Failure> failures) {

@@ -19,7 +19,6 @@ import static dev.store.server.service.discovery.DiscoveryCalls.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.IntStream;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.Health;
 import dev.store.api.discovery.RegisteredInstance;
@@ -46,6 +45,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -34,26 +34,20 @@ final class KeyCalls {
     private KeyCalls() {}
 
     static Message send(EtcdConnection server, Message request) {
-        if (request instanceof RangeRequest range) {
-            return server.kv().range(range);
-        } else if (request instanceof PutRequest put) {
-            return server.kv().put(put);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return server.kv().deleteRange(delete);
-        } else if (request instanceof TxnRequest txn) {
-            return server.kv().txn(txn);
-        } else if (request instanceof CompactionRequest compaction) {
-            return server.kv().compact(compaction);
-        } else if (request instanceof LeaseGrantRequest grant) {
-            return server.leases().leaseGrant(grant);
-        } else if (request instanceof LeaseRevokeRequest revoke) {
-            return server.leases().leaseRevoke(revoke);
-        } else if (request instanceof LeaseKeepAliveRequest keepAlive) {
-            return ClientCalls.blockingServerStreamingCall(
-                            server.channel(), LeaseGrpc.getLeaseKeepAliveMethod(), options(), keepAlive)
-                    .next();
-        }
-        return comparable(server.leases().leaseTimeToLive((LeaseTimeToLiveRequest) request));
+        return switch (request) {
+            case RangeRequest range -> server.kv().range(range);
+            case PutRequest put -> server.kv().put(put);
+            case DeleteRangeRequest delete -> server.kv().deleteRange(delete);
+            case TxnRequest txn -> server.kv().txn(txn);
+            case CompactionRequest compaction -> server.kv().compact(compaction);
+            case LeaseGrantRequest grant -> server.leases().leaseGrant(grant);
+            case LeaseRevokeRequest revoke -> server.leases().leaseRevoke(revoke);
+            case LeaseKeepAliveRequest keepAlive ->
+                ClientCalls.blockingServerStreamingCall(
+                                server.channel(), LeaseGrpc.getLeaseKeepAliveMethod(), options(), keepAlive)
+                        .next();
+            default -> comparable(server.leases().leaseTimeToLive((LeaseTimeToLiveRequest) request));
+        };
     }
 
     /** The chunks of a {@code RangeStream} call, merged. */

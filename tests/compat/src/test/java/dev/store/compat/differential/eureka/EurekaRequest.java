@@ -48,9 +48,10 @@ record EurekaRequest(String method, String path, String body, Map<String, String
 
     /** A registration in XML, with the elements that follow the required ones. */
     static EurekaRequest registerXml(String application, String id, String elements) {
-        String required = "<instanceId>%s</instanceId><hostName>host</hostName><app>%s</app><ipAddr>127.0.0.2</ipAddr>"
-                + "<dataCenterInfo><name>MyOwn</name></dataCenterInfo><leaseInfo><durationInSecs>3600</durationInSecs></leaseInfo>";
-        return post(application, "<instance>" + required.formatted(id, application) + elements + "</instance>", XML);
+        String required = ("<instanceId>%s</instanceId><hostName>host</hostName><app>%s</app><ipAddr>127.0.0.2</ipAddr>"
+                        + "<dataCenterInfo><name>MyOwn</name></dataCenterInfo><leaseInfo><durationInSecs>3600</durationInSecs></leaseInfo>")
+                .formatted(id, application);
+        return post(application, "<instance>" + required + elements + "</instance>", XML);
     }
 
     static EurekaRequest post(String application, String body, String type) {
