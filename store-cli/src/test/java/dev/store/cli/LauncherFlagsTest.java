@@ -127,6 +127,12 @@ class LauncherFlagsTest {
                 .hasMessageContaining("STORE_JIT is fast (expected: latency or throughput)");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"latency", "throughput"})
+    void eachCompilerModeHasTheProfileLevelOfTheClassArchive(String mode) throws Exception {
+        assertThat(flags(Map.of("STORE_JIT", mode), "server")).contains("-XX:TypeProfileLevel=0");
+    }
+
     @Test
     void aNewerJavaThanTheTestedOnesGetsNoDiagnosticFlags() throws Exception {
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"26\"\n");

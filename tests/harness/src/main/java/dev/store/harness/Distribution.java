@@ -242,8 +242,13 @@ public record Distribution(Path home) {
         if (archive.toFile().length() == 0) {
             return List.of();
         }
-        // Suppress the JVM's warning that a rebuild has made the archive stale.
-        return List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off");
+        // The JVM rejects the archive without the launcher's profile level. It would also warn after a rebuild.
+        return List.of(
+                "-XX:AOTCache=" + archive,
+                "-XX:TypeProfileLevel=0",
+                "-XX:-AOTReplayTraining",
+                "-Xlog:cds*=off",
+                "-Xlog:aot*=off");
     }
 
     /**
