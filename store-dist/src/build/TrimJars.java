@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * A build step that deletes large unused files, but no classes, from the server's libraries in the directory LIB. The JDK's
+ * A build step that deletes unused files, but no classes, from the server's libraries in the directory LIB. The JDK's
  * zip file system copies the other entries without compressing them again.
  */
 final class TrimJars {
@@ -17,6 +17,8 @@ final class TrimJars {
         trim(lib, "rocksdbjni-*.jar", "/", "\\.dll$|-musl\\.so$|linux32|ppc64le|s390x|riscv64");
         // BoringSSL. Members use the JDK's TLS; see PeerEncryption.
         trim(lib, "ratis-thirdparty-misc-*.jar", "/META-INF/native", "netty_tcnative");
+        // dnsjava's offer to resolve the JVM's host names, which would load it even if the DNS adapter is off.
+        trim(lib, "dnsjava-*.jar", "/META-INF/services", "InetAddressResolverProvider");
         // The web application of DocService, which no node serves.
         trim(lib, "armeria-[0-9]*.jar", "/com/linecorp/armeria/server/docs", "\\.(gz|br)$");
     }
