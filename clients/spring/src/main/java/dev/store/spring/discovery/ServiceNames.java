@@ -38,7 +38,7 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
     private final @Nullable Path file;
     private final Duration timeout;
 
-    /** Completes when the first names are known, or when it is clear that none will come soon. */
+    /** Completes when the first names are known, are denied, or have not come in time. Another member may still send them after an interruption. */
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     private volatile List<String> known = List.of();
@@ -114,8 +114,8 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
             LOG.info("DiscoveryClient cannot list the services: {}", cause.getMessage());
             watch.close();
             UNTIL_GRANTED.execute(this::open);
+            loaded.complete(null);
         }
-        loaded.complete(null);
     }
 
     private void publish() {
