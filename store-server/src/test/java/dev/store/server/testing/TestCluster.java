@@ -209,6 +209,18 @@ public final class TestCluster implements AutoCloseable {
     public void handLeadershipTo(Node target) {
         disrupted = true;
         await("the target is ready", target::ready);
+        requestTransfer(target);
+        await("the target leads", () -> {
+            if (leader() == target) {
+                return true;
+            }
+            // On a busy machine, another member can win an election just after the transfer.
+            requestTransfer(target);
+            return false;
+        });
+    }
+
+    private void requestTransfer(Node target) {
         String leader = leader().cluster()
                 .transferLeadership(TransferLeadershipRequest.newBuilder()
                         .setName(target.name())
@@ -217,7 +229,6 @@ public final class TestCluster implements AutoCloseable {
         if (!leader.equals(target.name())) {
             throw new AssertionError("asked for " + target.name() + " to lead, but the response names " + leader);
         }
-        await("the target leads", () -> leader() == target);
     }
 
     /**

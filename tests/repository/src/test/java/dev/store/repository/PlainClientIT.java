@@ -50,7 +50,7 @@ class PlainClientIT {
                         "missing: UNAVAILABLE: service: missing: no such service",
                         "missing?balancing=channel: UNAVAILABLE: service: missing: no such service",
                         "routed: UNAVAILABLE: service: keys subset new: no available instance",
-                        "Policy[balancing: BALANCING_PEAK_EWMA ]");
+                        "Policy[balancing: BALANCING_PEAK_EWMA]");
     }
 
     @Test
