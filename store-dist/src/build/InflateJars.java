@@ -9,16 +9,18 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A build step that stores the libraries in the given directories without compression. A package then compresses their similar classes
+ * A build step that stores the libraries that match the given patterns without compression. A package then compresses their similar classes
  * together, which makes their part of the download a quarter smaller.
  */
 final class InflateJars {
     /** An index of annotations, which only Quarkus and application servers read. */
     private static final String UNUSED_INDEX = "META-INF/jandex.idx";
 
-    public static void main(String[] directories) throws IOException {
-        for (String directory : directories) {
-            try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(directory), "*.jar")) {
+    public static void main(String[] patterns) throws IOException {
+        for (String pattern : patterns) {
+            Path glob = Path.of(pattern);
+            try (DirectoryStream<Path> jars =
+                    Files.newDirectoryStream(glob.getParent(), glob.getFileName() + ".jar")) {
                 for (Path jar : jars) {
                     if (!Files.isSymbolicLink(jar)
                             && !jar.getFileName().toString().startsWith("store-")) {

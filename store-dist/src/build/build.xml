@@ -26,9 +26,10 @@
     </exec>
     <java sourcefile="${module}/src/build/InflateJars.java" fork="true" failonerror="true">
       <jvmarg value="-XX:TieredStopAtLevel=1"/>
-      <arg file="${staged}/lib/kubernetes"/>
-      <arg file="${staged}/lib/cli-templates"/>
-      <arg file="${staged}/lib/cli-certificates"/>
+      <arg value="${staged}/lib/kubernetes/*"/>
+      <arg value="${staged}/lib/cli-templates/*"/>
+      <arg value="${staged}/lib/cli-certificates/*"/>
+      <arg value="${staged}/lib/server/{armeria,ratis-thirdparty}-*"/>
     </java>
     <chmod dir="${staged}/bin" includes="*" perm="755"/>
 
