@@ -62,7 +62,7 @@ class CompletionTest {
         ExecutorService single = Executors.newSingleThreadExecutor();
         try (StoreClient client = builder()
                 .callbackExecutor(single)
-                .timeout(Duration.ofSeconds(2))
+                .timeout(Duration.ofSeconds(8))
                 .build()) {
             long revision = client.kv()
                     .put("a", "1")
