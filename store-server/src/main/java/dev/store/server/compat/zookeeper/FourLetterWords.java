@@ -23,7 +23,7 @@ import java.util.function.IntSupplier;
  */
 final class FourLetterWords extends SimpleChannelInboundHandler<String> {
     /** The version whose protocol the adapter implements. Clients enable features by it. */
-    private static final String VERSION = "3.9.5-store";
+    private static final String VERSION = "3.10.0-store";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
     private static final String DENIED =

@@ -163,8 +163,10 @@ record TreeReader(Znodes nodes, WatchTable watches, ZnodeTree.Holder connection,
 
     private void resume(String path, int kind, boolean changed, WatchEvent.Type type) {
         if (changed) {
-            // As in ZooKeeper, the node's ACL does not withhold this event.
-            connection.watcher().send(WatchEvent.of(type, path, NO_ZXID, List.of()));
+            // Any client can name any path here, so the node's ACL must withhold the event. A deleted node has no ACL.
+            Znode node = nodes.find(path);
+            List<ZnodeAcl> acl = node == null ? List.of() : node.value().getAclList();
+            connection.watcher().send(WatchEvent.of(type, path, NO_ZXID, acl));
         } else {
             watchIf(true, path, kind);
         }

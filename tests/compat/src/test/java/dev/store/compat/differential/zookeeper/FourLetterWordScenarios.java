@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /** Compares the four-letter words. Their values describe one process, so only the form of Store's lines is compared. */
 final class FourLetterWordScenarios {
-    private static final String VERSION = "3\\.9\\.\\d+-.*";
+    private static final String VERSION = "3\\.10\\.\\d+-.*";
     private static final String MODE = "(standalone|leader|follower)";
     private static final List<String> STATUS = List.of(
             "Zookeeper version: " + VERSION,

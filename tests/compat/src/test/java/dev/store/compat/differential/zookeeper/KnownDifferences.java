@@ -60,7 +60,7 @@ final class KnownDifferences {
         differs(
                 "zookeeper-delete-container",
                 ofPath(Opcode.DELETE_CONTAINER, "/known/missing"),
-                "NO_NODE",
+                "[closed]",
                 "UNIMPLEMENTED");
         differs("zookeeper-single-check", check("/known", ANY_VERSION), "UNIMPLEMENTED", "CHECK OK");
     }
