@@ -19,8 +19,7 @@ final class InflateJars {
     public static void main(String[] patterns) throws IOException {
         for (String pattern : patterns) {
             Path glob = Path.of(pattern);
-            try (DirectoryStream<Path> jars =
-                    Files.newDirectoryStream(glob.getParent(), glob.getFileName() + ".jar")) {
+            try (DirectoryStream<Path> jars = Files.newDirectoryStream(glob.getParent(), glob.getFileName() + ".jar")) {
                 for (Path jar : jars) {
                     if (!Files.isSymbolicLink(jar)
                             && !jar.getFileName().toString().startsWith("store-")) {

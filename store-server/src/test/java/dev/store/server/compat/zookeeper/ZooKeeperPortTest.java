@@ -20,9 +20,11 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.CreateResponse;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
@@ -236,6 +238,22 @@ class ZooKeeperPortTest {
                     .isEqualTo(new ReplyHeader(1, 0, 0));
             SetWatches last = new SetWatches(0, List.of(), List.of("/last"), List.of());
             assertThat(raw.call(ZooDefs.OpCode.setWatches, last).getZxid()).isPositive();
+        }
+    }
+
+    @Test
+    void setWatchesDoesNotRevealANodeThatItsAclHides() throws Exception {
+        CreateRequest create = RawConnection.create("/hidden", CreateMode.EPHEMERAL);
+        create.setAcl(List.of(new ACL(ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE)));
+        List<String> paths = List.of("/hidden");
+        try (RawConnection raw = RawConnection.to(node)) {
+            raw.open(LONG_MS);
+            assertThat(raw.call(ZooDefs.OpCode.create, create).getErr()).isZero();
+
+            // An event would precede the response, and has the xid -1.
+            assertThat(raw.call(ZooDefs.OpCode.setWatches, new SetWatches(0, paths, paths, paths))
+                            .getXid())
+                    .isPositive();
         }
     }
 }
