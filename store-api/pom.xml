@@ -120,6 +120,7 @@
           <parameter>
             <excludes>
               <exclude>dev.store.api.v1</exclude>
+              <exclude>@dev.store.api.Internal</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>

@@ -172,10 +172,8 @@ public final class Calls {
         /**
          * Tells a long poll that its connection is retired, so that it should be sent again. The call stays open until it is
          * cancelled. This may be called more than once, and on any thread.
-         *
-         * @param unresponsive whether the member may not have received the request yet
          */
-        default void onRetired(boolean unresponsive) {}
+        default void onRetired() {}
     }
 
     /** A bidirectional streaming call. */

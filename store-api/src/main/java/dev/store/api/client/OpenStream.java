@@ -85,7 +85,7 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
             moved = true;
             cancel();
         } else if (why != Connection.Move.REBALANCED) {
-            listener.onRetired(why == Connection.Move.UNRESPONSIVE);
+            listener.onRetired();
         }
     }
 

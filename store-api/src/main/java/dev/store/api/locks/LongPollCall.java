@@ -55,9 +55,15 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     @GuardedBy("this")
     private final List<Attempt> replaced = new ArrayList<>();
 
-    /** How many requests an unresponsive member may still execute. Each would take the entry from the newer attempt. */
+    /**
+     * How many earlier attempts have an unknown outcome. A slow member may still execute each, which takes the entry from the newer
+     * attempt and fails that one with LOCK_LOST.
+     */
     @GuardedBy("this")
     private int strays;
+
+    /** The LOCK_LOST that was blamed on a stray attempt. It was real if the retry finds that the lease is gone. */
+    private volatile @Nullable StoreException displacement;
 
     /**
      * Prepares the call.
@@ -112,7 +118,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
                                     + " s after the end of the wait"));
             return;
         }
-        Attempt hung = takeCurrent();
+        Attempt hung = abandonCurrent();
         scheduleTimeout(RESPONSE_GRACE.toNanos());
         if (hung != null) {
             hung.leave();
@@ -142,14 +148,13 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         return current == attempt || replaced.contains(attempt);
     }
 
-    private void replace(Attempt old, boolean unresponsive) {
+    private void replace(Attempt old) {
         synchronized (this) {
             if (current != old) {
                 return;
             }
-            current = null;
+            abandonCurrent();
             replaced.add(old);
-            strays += unresponsive ? 1 : 0;
         }
         attempt();
         var _ = calls.after(TAKEOVER, () -> {
@@ -160,10 +165,11 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         });
     }
 
-    /** Clears and returns the attempt in flight; null if there is none. */
-    private synchronized @Nullable Attempt takeCurrent() {
+    /** Stops waiting for the attempt in flight, and returns it; null if there is none. */
+    private synchronized @Nullable Attempt abandonCurrent() {
         Attempt taken = current;
         current = null;
+        strays += taken == null ? 0 : 1;
         return taken;
     }
 
@@ -206,8 +212,8 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
         }
 
         @Override
-        public void onRetired(boolean unresponsive) {
-            replace(this, unresponsive);
+        public void onRetired() {
+            replace(this);
         }
 
         @Override
@@ -217,6 +223,7 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
                     return;
                 }
                 current = null;
+                strays += error != null && error.code().outcome() == ErrorCode.Outcome.UNKNOWN ? 1 : 0;
             }
             if (System.nanoTime() - startNanos > RESPONSE_GRACE.toNanos()) {
                 established = true;
@@ -233,7 +240,9 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     }
 
     private void fail(StoreException failure) {
-        calls.completions().execute(() -> completeExceptionally(failure));
+        StoreException lost = displacement;
+        StoreException cause = lost != null && failure.code() == ErrorCode.LEASE_NOT_FOUND ? lost : failure;
+        calls.completions().execute(() -> completeExceptionally(cause));
     }
 
     private boolean again(StoreException error) {
@@ -246,7 +255,12 @@ final class LongPollCall<Q, R> extends CompletableFuture<R> {
     }
 
     private synchronized boolean isDisplaced(StoreException error) {
-        return error.code() == ErrorCode.LOCK_LOST && strays-- > 0;
+        if (error.code() != ErrorCode.LOCK_LOST || strays == 0) {
+            return false;
+        }
+        strays--;
+        displacement = error;
+        return true;
     }
 
     private boolean inTime() {

@@ -20,6 +20,9 @@ class JapicmpExcludesTest {
     /** ReleasedProtosTest compares the generated messages field by field. */
     private static final String GENERATED = "dev.store.api.v1";
 
+    /** The manual lets internal code change in any release. */
+    private static final String INTERNAL = "@dev.store.api.Internal";
+
     @ParameterizedTest
     @ValueSource(strings = {"store-api", "store-testing", "clients/spring"})
     void everyExcludedNameIsABreakingChange(String module) throws IOException {
@@ -53,7 +56,7 @@ class JapicmpExcludesTest {
         return EXCLUDE.matcher(pom.substring(start, pom.indexOf("</plugin>", start)))
                 .results()
                 .map(exclude -> exclude.group(1))
-                .filter(exclude -> !exclude.equals(GENERATED))
+                .filter(exclude -> !exclude.equals(GENERATED) && !exclude.equals(INTERNAL))
                 .map(JapicmpExcludesTest::name)
                 .filter(name -> !changes.lists(name))
                 .toList();
