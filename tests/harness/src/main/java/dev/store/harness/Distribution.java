@@ -246,6 +246,7 @@ public record Distribution(Path home) {
         return List.of(
                 "-XX:AOTCache=" + archive,
                 "-XX:TypeProfileLevel=0",
+                "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTReplayTraining",
                 "-Xlog:cds*=off",
                 "-Xlog:aot*=off");
