@@ -86,8 +86,9 @@ spec:
             - |
               if [ "${STORE_NODE_NAME##*-}" -ge {{ .Values.initialMembers }} ]; then exec store server --cluster.join=true; fi
               # An empty pod founds a cluster only if all other pods respond that they are empty too.
-              # A member with data needs no such flags, so it also starts with an older image.
-              if ! compgen -G '/var/lib/store/data/raft/*/current/raft-meta.conf' > /dev/null; then
+              if compgen -G '/var/lib/store/data/raft/*/current/raft-meta.conf' > /dev/null; then
+                set -- --cluster.founding=never
+              else
                 read -r witnesses < /var/run/store/config/witnesses
                 set -- --cluster.founding={{ dig "cluster" "founding" "all" .Values.settings | squote }} --cluster.founding-witnesses="$witnesses"
               fi

@@ -9,7 +9,7 @@ import java.util.List;
  * @param witnesses the client endpoints of nodes that are not founders, and that are asked too
  */
 public record FoundingPolicy(Mode mode, List<String> witnesses) {
-    public static final FoundingPolicy DEFAULT = new FoundingPolicy(Mode.MAJORITY, List.of());
+    public static final FoundingPolicy DEFAULT = new FoundingPolicy(Mode.ALL, List.of());
 
     public FoundingPolicy {
         witnesses = List.copyOf(witnesses);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -46,7 +47,7 @@ public record ReplicaOptions(
         }
     }
 
-    /** Uses the defaults for {@code founding} and {@code maxFeatureLevel}. */
+    /** For tests: any majority may found the cluster, at the newest feature level. */
     public ReplicaOptions(
             PeerAddress self,
             UUID groupId,
@@ -63,7 +64,7 @@ public record ReplicaOptions(
                 timings,
                 storage,
                 batching,
-                FoundingPolicy.DEFAULT,
+                new FoundingPolicy(FoundingPolicy.Mode.MAJORITY, List.of()),
                 FeatureLevel.NEWEST);
     }
 
@@ -78,6 +79,18 @@ public record ReplicaOptions(
                 Timings.DEFAULT,
                 Storage.DEFAULT,
                 Batching.DEFAULT);
+    }
+
+    /**
+     * Why this member must not have other members: without its data, it would ask none of them and found a new cluster. Empty if
+     * it would ask one, or if the operator has chosen when it founds.
+     */
+    public Optional<String> loneFounding() {
+        return initialMembers.size() == 1 && founding.equals(FoundingPolicy.DEFAULT)
+                ? Optional.of("member \"" + self.name()
+                        + "\" lists no other member in cluster.members, so it would found a second, empty cluster if it ever started"
+                        + " without its data. Restart it with cluster.founding: never, or with all members in cluster.members")
+                : Optional.empty();
     }
 
     /** The data directory. */

@@ -48,7 +48,7 @@ class CutOffLearnerTest {
 
     @Test
     void itIsNotReadyAndClosesTheStreamsOfEveryProtocolUntilTheLeaderReturns() throws IOException {
-        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
+        try (TestCluster cluster = TestCluster.startGrowing(directory, Map.of())) {
             Node voter = cluster.node(0);
             Node learner = cluster.startJoining("n2");
             voter.cluster()

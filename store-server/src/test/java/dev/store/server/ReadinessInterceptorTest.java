@@ -53,7 +53,7 @@ class ReadinessInterceptorTest {
 
     @Test
     void aJoiningNodeReportsNotReadyInsteadOfEmptyResults() throws IOException {
-        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
+        try (TestCluster cluster = TestCluster.startGrowing(directory, Map.of())) {
             cluster.node(0)
                     .kv()
                     .put(PutRequest.newBuilder()

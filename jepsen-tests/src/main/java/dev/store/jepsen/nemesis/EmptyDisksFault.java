@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A fault in which all nodes stop, and a majority returns with empty disks and founds a second cluster. Then the survivors, which have
- * the only copy of the data, return too. They must keep running with their data, and neither side may disturb the other.
+ * A fault in which all nodes stop, and a majority returns with empty disks and is allowed to found a second cluster. Then the survivors,
+ * which have the only copy of the data, return too. They must keep running with their data, and neither side may disturb the other.
  *
  * <p>The workloads cannot reach any node meanwhile, because a second cluster has none of their writes. At the end the lost disks come back,
  * so the checkers also verify what the survivors have kept.
@@ -64,6 +64,7 @@ final class EmptyDisksFault {
         context.cluster()
                 .configureAsFounders(
                         Stream.concat(emptied.stream(), survivors.stream()).toList());
+        emptied.forEach(node -> node.set("cluster.founding", "majority"));
         try {
             meet();
         } finally {
@@ -73,6 +74,7 @@ final class EmptyDisksFault {
         disks.forEach((node, disk) -> {
             node.wipe();
             node.useData(disk);
+            node.unset("cluster.founding");
         });
         survivors.forEach(Node::start);
         emptied.forEach(Node::start);

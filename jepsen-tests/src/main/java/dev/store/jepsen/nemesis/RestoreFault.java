@@ -35,6 +35,7 @@ final class RestoreFault {
         }
         Node first = nodes.get(0);
         first.set("cluster.join", "false");
+        first.set("cluster.founding", "never");
         run(
                 store,
                 "snapshot",

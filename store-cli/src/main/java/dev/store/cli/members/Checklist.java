@@ -119,7 +119,7 @@ final class Checklist {
                 report.warn(
                         FAILURE_TOLERANCE,
                         "members that lose their disks could found a second cluster",
-                        "Set cluster.founding: never. Remove it again before a rollback to 0.2.0.",
+                        "Set cluster.founding: never.",
                         probe.name());
             }
         }

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link Replica} on Apache Ratis. */
 public final class RatisReplica implements Replica {
+    private final ReplicaOptions options;
     private final ReplicaCore core;
     private final WriteMemory writes =
             new WriteMemory(ReplicaOptions.Batching.DEFAULT.queueBytes() * HeapScale.factor());
@@ -57,7 +58,8 @@ public final class RatisReplica implements Replica {
     private final ReadYourWrites readYourWrites;
     private volatile Function<Command, @Nullable CompletableFuture<Void>> check = command -> null;
 
-    private RatisReplica(ReplicaCore core, Duration timeout) {
+    private RatisReplica(ReplicaOptions options, ReplicaCore core, Duration timeout) {
+        this.options = options;
         this.core = core;
         this.timeout = timeout;
         this.keepAlives = new KeepAliveBatcher(
@@ -75,7 +77,12 @@ public final class RatisReplica implements Replica {
     public static RatisReplica open(ReplicaOptions options, ReplicaDependencies dependencies) {
         // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
         Duration timeout = options.timings().electionMax().multipliedBy(3);
-        return new RatisReplica(ReplicaCore.start(options, dependencies), timeout);
+        RatisReplica replica = new RatisReplica(options, ReplicaCore.start(options, dependencies), timeout);
+        if (options.loneFounding().isPresent() && replica.info().members().size() > 1) {
+            replica.close();
+            throw new ReplicaException(options.loneFounding().get());
+        }
+        return replica;
     }
 
     @Override
@@ -285,6 +292,11 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> changeMembership(MembershipChange change, Duration atMost) {
+        if (change.hasAddLearner() && options.loneFounding().isPresent()) {
+            // The first addition always arrives here, because the cluster has no other member yet.
+            return CompletableFuture.failedFuture(new StoreException(
+                    ErrorCode.UNSAFE_MEMBERSHIP, options.loneFounding().get()));
+        }
         Duration longest = shorter(timeout.multipliedBy(3), atMost);
         return callLeader(longest, member -> member.changeMembership(change));
     }

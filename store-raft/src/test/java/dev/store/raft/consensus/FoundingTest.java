@@ -8,6 +8,7 @@ import dev.store.raft.FoundingPolicy;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.FoundingFile;
+import dev.store.raft.v1.MembershipChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +134,28 @@ class FoundingTest {
 
         policy(FoundingPolicy.Mode.ALL, cluster.address("n1").clientEndpoint());
         assertThat(startAlone("n3")).startsWith("n3~");
+    }
+
+    @Test
+    void memberThatWouldFoundAloneHasNoOtherMembers() throws IOException {
+        policy(FoundingPolicy.DEFAULT.mode());
+        startAlone("n1");
+        cluster.putWithRetries("n1", "k", "v");
+        cluster.start(cluster.address("n2"), List.of());
+        MembershipChange add = MembershipChanges.add(cluster.address("n2"));
+
+        assertThatThrownBy(() -> Cluster.get(cluster.replica("n1").changeMembership(add)))
+                .hasMessageContaining("cluster.founding: never");
+
+        cluster.stop("n1");
+        policy(FoundingPolicy.Mode.NEVER);
+        startAlone("n1");
+        cluster.putWithRetries("n1", "k", "v");
+        Cluster.get(cluster.replica("n1").changeMembership(add));
+        cluster.stop("n1");
+        policy(FoundingPolicy.DEFAULT.mode());
+
+        assertThatThrownBy(() -> startAlone("n1")).hasMessageContaining("cluster.founding: never");
     }
 
     @Test

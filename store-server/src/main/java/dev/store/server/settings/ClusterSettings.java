@@ -70,10 +70,10 @@ public record ClusterSettings(
     private static final Setting<String> FOUNDING = SECTION.setting(
             "founding",
             SettingType.oneOf("majority", "all", "never"),
-            "majority",
-            "When a node with an empty data directory may found a new cluster. majority: together with a majority of"
-                    + " cluster.members. all: only after all of them have responded that they have no data. never: it"
-                    + " only joins an existing cluster, like etcd's initial-cluster-state=existing.");
+            "all",
+            "When a node with an empty data directory may found a new cluster. all: after all of cluster.members have"
+                    + " responded that they have no data. majority: together with a majority of them, even if the others have"
+                    + " data. never: it only joins an existing cluster, like etcd's initial-cluster-state=existing.");
     private static final Setting<List<Endpoint>> WITNESSES = SECTION.setting(
             "founding-witnesses",
             SettingType.listOf("addresses", Endpoint::parse),

@@ -27,7 +27,7 @@ class RebalancerTest {
 
     @Test
     void aClientMovesToALearnerOnceItIsReadyAndMissesNoChange() throws IOException {
-        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
+        try (TestCluster cluster = TestCluster.startGrowing(directory, Map.of())) {
             Node voter = cluster.node(0);
             Node learner = cluster.startJoining("n2");
             ClientContext context = preferring(learner, voter);
@@ -63,7 +63,7 @@ class RebalancerTest {
 
     @Test
     void aClientOfAFullMemberUsesTheLearnerUntilThereIsRoom() throws IOException {
-        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of("client.max-connections", "1"))) {
+        try (TestCluster cluster = TestCluster.startGrowing(directory, Map.of("client.max-connections", "1"))) {
             Node voter = cluster.node(0);
             Node learner = cluster.startJoining("n2");
             ClientContext context = preferring(voter, learner);

@@ -75,6 +75,14 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Starts a cluster of one member, to which others can be added. */
+    public static TestCluster startGrowing(Path directory, Map<String, String> settings) throws IOException {
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        // With the default, the member accepts a second one only after a restart with other settings.
+        all.put("cluster.founding", "majority");
+        return start(directory, 1, all);
+    }
+
     /** Starts the members of a new cluster, without waiting for their first election. */
     public static TestCluster launch(Path directory, int size, Map<String, String> settings) throws IOException {
         TestCluster cluster = new TestCluster(directory, settings);

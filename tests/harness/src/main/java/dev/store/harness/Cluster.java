@@ -182,7 +182,13 @@ public final class Cluster implements AutoCloseable {
         List<Node> members = nodes.values().stream()
                 .filter(node -> node.isRunning() || stopped.contains(node))
                 .toList();
+        configureMoved(members);
+    }
+
+    /** Lists the nodes for each other. They have data, and a node that lists only itself starts only if it can never found. */
+    private static void configureMoved(List<Node> members) {
         configureMembers(members, members);
+        members.forEach(node -> node.set("cluster.founding", "never"));
     }
 
     /**
@@ -193,7 +199,7 @@ public final class Cluster implements AutoCloseable {
         ClonedNodes clones = new ClonedNodes(network, directory.resolve("copies"));
         try {
             stopped.forEach(clones::add);
-            configureMembers(clones.nodes(), clones.nodes());
+            configureMoved(clones.nodes());
             return clones;
         } catch (RuntimeException e) {
             clones.close();

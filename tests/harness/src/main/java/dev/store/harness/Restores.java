@@ -27,6 +27,7 @@ public final class Restores {
         }
         Node first = cluster.node("n1");
         first.set("cluster.join", "false");
+        first.set("cluster.founding", "never");
         StoreCommand.Result result = store.run(
                 "snapshot",
                 "restore",

@@ -157,7 +157,9 @@ public final class EmptyStart {
                             : "cluster.founding is never");
         } else if (options.founding().mode() == FoundingPolicy.Mode.ALL && !unresponsive.isEmpty()) {
             reason = "this node has no data, and founds no cluster until these nodes respond that they have none either"
-                    + " (cluster.founding is all): " + String.join(", ", unresponsive);
+                    + " (cluster.founding is all): " + String.join(", ", unresponsive)
+                    + ". If the cluster exists, check that node.data is mounted. For a first start without them, set"
+                    + " cluster.founding: majority";
         }
         if (!reason.isEmpty() && !reason.equals(obstacle)) {
             LOG.warn("{}", reason);

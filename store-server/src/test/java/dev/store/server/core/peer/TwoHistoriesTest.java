@@ -44,6 +44,15 @@ class TwoHistoriesTest {
                 Files.move(directory.resolve(node.name()), directory.resolve("lost-" + node.name()));
                 cluster.restart(node);
             }
+            for (Node node : others) {
+                assertThat(node.server().replica().localCalls().status().join().getProblemsList())
+                        .as("by default, the empty nodes wait for the survivor")
+                        .anyMatch(problem -> problem.contains("founds no cluster until"));
+                node.stop();
+            }
+            for (Node node : others) {
+                cluster.restart(node, Map.of("cluster.founding", "majority"));
+            }
             put(others.get(0), "second");
 
             cluster.restart(survivor);

@@ -51,6 +51,7 @@ class BackupIT {
         try (Cluster restored = Cluster.create(0, Map.of("cluster.name", "restored"))) {
             Node first = restored.newJoiner("r1");
             first.set("cluster.join", "false");
+            first.set("cluster.founding", "never");
             run(
                     store,
                     "snapshot",
